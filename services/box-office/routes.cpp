@@ -13,8 +13,8 @@ namespace coursegate::box_office {
 std::vector<site::inner_route> routes(const context& ctx)
 {
     std::vector<site::inner_route> out;
-    const auto add = [&out](std::vector<site::inner_route> some) {
-        out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
+    const auto add = [&out](std::vector<site::inner_route> routes) {
+        out.insert(out.end(), std::make_move_iterator(routes.begin()), std::make_move_iterator(routes.end()));
     };
     add(check_in_admin_routes(ctx));
     add(analytics_routes(ctx));

@@ -54,14 +54,14 @@ try {
     const fulfilment::context context{
         .db = db, .keys = daemon.keys(), .pages = pages, .work = task_queue, .limits = storage_limits};
     site::inner_server inner_server{daemon, inner_settings, pages, routes(context)};
-    daemon.run_periodically(std::chrono::hours(1), "old-files",
+    daemon.run_periodically(std::chrono::hours(1), "purge-old-files",
         [&db]() -> async::task<void> { co_await db.transact(purge_old_files); });
-    daemon.run_periodically(std::chrono::minutes(5), "waiting-work", [&db]() -> async::task<void> {
+    daemon.run_periodically(std::chrono::minutes(5), "notify-pending-reviews", [&db]() -> async::task<void> {
         co_await db.transact(cancel_refunded_tasks);
         co_await db.transact(notify_pending_reviews);
     });
     daemon.run_periodically(
-        std::chrono::minutes(5), "stored-bytes", [&db, &storage_limits]() -> async::task<void> {
+        std::chrono::minutes(5), "measure-storage", [&db, &storage_limits]() -> async::task<void> {
             co_await db.transact([&](db::transaction& tx) { measure_storage_usage(tx, storage_limits); });
         });
     // The task queue stops first: that releases the waiting workers, so the server has no requests to wait

@@ -38,9 +38,9 @@ try {
         .urls = {.keys = daemon.keys(), .site_url = site_url},
         .can_send_email = can_send_email};
     auto routes = guest_pages(db, pages);
-    for (const auto& more : {invitation_pages(db, pages), guests_api(db, link_context.urls),
+    for (const auto& group : {invitation_pages(db, pages), guests_api(db, link_context.urls),
              invite_page_routes(link_context), link_pages(link_context), links_api(link_context)})
-        routes.insert(routes.end(), more.begin(), more.end());
+        routes.insert(routes.end(), group.begin(), group.end());
     site::inner_server inner_server{daemon, inner_settings, pages, std::move(routes)};
     return daemon.run({}, {inner_server});
 }

@@ -71,10 +71,10 @@ try {
     daemon.run_when(
         monitor::log_has_new_events, "event-log", [&] { return status_monitor.process_new_events(); });
     daemon.run_periodically(2s, "queues", [&] { return queue_monitor.check_queues(); });
-    daemon.run_periodically(10s, "parts", [&] { return status_monitor.check_components(); });
-    daemon.run_periodically(30s, "pace", [&] { return status_monitor.update_latency_metrics(); });
+    daemon.run_periodically(10s, "components", [&] { return status_monitor.check_components(); });
+    daemon.run_periodically(30s, "unlock-latency", [&] { return status_monitor.update_latency_metrics(); });
     daemon.run_periodically(config.canary.interval, "canary", [&] { return canary.run_check(); });
-    daemon.run_periodically(1h, "forget",
+    daemon.run_periodically(1h, "purge",
         [&database]() -> async::task<void> { co_await database.transact(monitor::purge_old_rows); });
     if (!config.collector.url.empty())
         daemon.run_periodically(5s, "traces", [&]() -> async::task<void> {

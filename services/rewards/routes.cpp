@@ -14,8 +14,8 @@ namespace coursegate::rewards {
 std::vector<site::inner_route> routes(const context& ctx)
 {
     std::vector<site::inner_route> out;
-    const auto add = [&out](std::vector<site::inner_route> some) {
-        out.insert(out.end(), std::make_move_iterator(some.begin()), std::make_move_iterator(some.end()));
+    const auto add = [&out](std::vector<site::inner_route> group) {
+        out.insert(out.end(), std::make_move_iterator(group.begin()), std::make_move_iterator(group.end()));
     };
     add(credential_routes(ctx));
     add(gifts::gift_page_routes(ctx));

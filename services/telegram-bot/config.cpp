@@ -25,28 +25,28 @@ bool is_accepted_as_webhook(std::string_view text)
 std::vector<std::string> split_comma_list(const std::string& list)
 {
     std::vector<std::string> out;
-    for (std::size_t at = 0; at < list.size();) {
-        const auto comma = std::min(list.find(',', at), list.size());
-        auto one = list.substr(at, comma - at);
-        std::erase(one, ' ');
-        if (!one.empty())
-            out.push_back(one);
-        at = comma + 1;
+    for (std::size_t position = 0; position < list.size();) {
+        const auto comma = std::min(list.find(',', position), list.size());
+        auto item = list.substr(position, comma - position);
+        std::erase(item, ' ');
+        if (!item.empty())
+            out.push_back(item);
+        position = comma + 1;
     }
     return out;
 }
 
 std::vector<std::int64_t> read_course_ids(
-    runtime::environment& env, const std::string& name, const std::string& whose)
+    runtime::environment& env, const std::string& name, const std::string& bot_label)
 {
     std::vector<std::int64_t> out;
-    for (const auto& one : split_comma_list(env.text(
-             name, "comma-separated Stepik IDs of the courses that " + whose + " serves; empty: all", "")))
+    for (const auto& item : split_comma_list(env.text(name,
+             "comma-separated Stepik IDs of the courses that " + bot_label + " serves; empty: all", "")))
     {
         std::int64_t id = 0;
-        const auto* const end = one.data() + one.size();
-        if (std::from_chars(one.data(), end, id).ptr != end || id <= 0)
-            env.add_error(name + ": '" + one + "' is not a valid course ID");
+        const auto* const end = item.data() + item.size();
+        if (std::from_chars(item.data(), end, id).ptr != end || id <= 0)
+            env.add_error(name + ": '" + item + "' is not a valid course ID");
         else
             out.push_back(id);
     }
@@ -64,18 +64,18 @@ std::string env_prefix(const std::string& bot)
     return out;
 }
 
-void read_bot_settings(
-    runtime::environment& env, config& out, const std::string& name, const std::string& whose, bool required)
+void read_bot_settings(runtime::environment& env, config& out, const std::string& name,
+    const std::string& bot_label, bool required)
 {
     const auto prefix = env_prefix(name);
-    const auto token =
-        runtime::read_bot_token(env, prefix + "TOKEN", "token of " + whose + ", from @BotFather", required);
+    const auto token = runtime::read_bot_token(
+        env, prefix + "TOKEN", "token of " + bot_label + ", from @BotFather", required);
     bot app;
     app.name = name;
-    app.courses = read_course_ids(env, prefix + "COURSES", whose);
+    app.courses = read_course_ids(env, prefix + "COURSES", bot_label);
     const auto webhook = env.url(prefix + "WEBHOOK_URL",
-        "public HTTPS URL of the webhook /telegram/" + name + " on TELEGRAM_WEBHOOK_PORT; empty: " + whose +
-            " uses long polling",
+        "public HTTPS URL of the webhook /telegram/" + name +
+            " on TELEGRAM_WEBHOOK_PORT; empty: " + bot_label + " uses long polling",
         "");
     if (token.empty())
         return;
@@ -97,16 +97,16 @@ void read_bots(runtime::environment& env, config& out)
         "comma-separated names of additional bots; 'dev' is configured by TELEGRAM_BOT_DEV_TOKEN, "
         "…_COURSES and …_WEBHOOK_URL",
         "");
-    std::vector<std::string> known{"main", "video"};
+    std::vector<std::string> bot_names{"main", "video"};
     for (const auto& name : split_comma_list(names)) {
         const bool is_name = std::ranges::all_of(
             name, [](unsigned char c) { return std::islower(c) != 0 || std::isdigit(c) != 0; });
-        if (!is_name || std::ranges::find(known, name) != known.end()) {
+        if (!is_name || std::ranges::find(bot_names, name) != bot_names.end()) {
             env.add_error(
                 "TELEGRAM_BOTS: '" + name + "' must be a unique name of lowercase letters and digits");
             continue;
         }
-        known.push_back(name);
+        bot_names.push_back(name);
         read_bot_settings(env, out, name, "the bot '" + name + "'", true);
     }
     for (std::size_t i = 0; i < out.bots.size(); ++i)

@@ -25,10 +25,10 @@ constexpr std::size_t min_daemon_token_length = 24;
 
 // Runs a validator of coursegate/site/validation.hpp on a setting, and records a failure as a configuration error.
 template <class Check>
-void validate_setting(runtime::environment& env, const std::string& name, Check one)
+void validate_setting(runtime::environment& env, const std::string& name, Check check)
 {
     try {
-        one();
+        check();
     }
     catch (const request_error& error) {
         env.add_error(name + ": " + error.message());
@@ -45,31 +45,31 @@ bool is_daemon_name(std::string_view text)
 // of a malformed entry may be the secret.
 std::vector<daemon_token> read_daemons(runtime::environment& env)
 {
-    constexpr std::string_view between = ", \t\r\n";
+    constexpr std::string_view separators = ", \t\r\n";
     const auto setting =
         env.secret("DAEMON_TOKENS", "each daemon's GATEWAY_TOKEN: telegram-bot:<token>, …", false);
     const std::string_view text = setting.expose();
     std::vector<daemon_token> out;
     int number = 0;
-    for (auto at = text.find_first_not_of(between); at != text.npos;) {
-        const auto end = std::min(text.find_first_of(between, at), text.size());
-        const auto one = text.substr(at, end - at);
-        at = text.find_first_not_of(between, end);
+    for (auto start = text.find_first_not_of(separators); start != text.npos;) {
+        const auto end = std::min(text.find_first_of(separators, start), text.size());
+        const auto pair_text = text.substr(start, end - start);
+        start = text.find_first_not_of(separators, end);
         const auto entry = "DAEMON_TOKENS, entry " + std::to_string(++number) + ": ";
-        const auto colon = std::min(one.find(':'), one.size());
-        if (colon == one.size() || !is_daemon_name(one.substr(0, colon))) {
+        const auto colon = std::min(pair_text.find(':'), pair_text.size());
+        if (colon == pair_text.size() || !is_daemon_name(pair_text.substr(0, colon))) {
             env.add_error(entry + "expected a daemon name, a colon and a token, as in telegram-bot:<token>");
             continue;
         }
-        if (one.size() - colon - 1 < min_daemon_token_length) {
+        if (pair_text.size() - colon - 1 < min_daemon_token_length) {
             env.add_error(
                 entry +
                 "the token is too short: use at least 24 characters, for example from `openssl rand -hex 24`");
             continue;
         }
         daemon_token token;
-        token.daemon = one.substr(0, colon);
-        token.token = base::secret(std::string(one.substr(colon + 1)));
+        token.daemon = pair_text.substr(0, colon);
+        token.token = base::secret(std::string(pair_text.substr(colon + 1)));
         log::register_secret(token.token);
         for (const auto& other : out)
             if (other.daemon != token.daemon && other.token.expose() == token.token.expose())
@@ -91,16 +91,16 @@ std::map<std::string, std::string> read_daemon_urls(
         "DAEMON_URLS", "daemons whose pages and API this gateway proxies: <daemon>=http://host:port, …", ""));
     std::map<std::string, std::string> out;
     for (std::string entry; std::getline(entries, entry, ',');) {
-        const auto one = base::trimmed(entry);
-        const auto equals = std::min(one.find('='), one.size());
-        const std::string daemon(one.substr(0, equals));
-        const std::string url(one.substr(std::min(equals + 1, one.size())));
-        const auto is_its = [&](const daemon_token& t) { return t.daemon == daemon; };
+        const auto trimmed_entry = base::trimmed(entry);
+        const auto equals = std::min(trimmed_entry.find('='), trimmed_entry.size());
+        const std::string daemon(trimmed_entry.substr(0, equals));
+        const std::string url(trimmed_entry.substr(std::min(equals + 1, trimmed_entry.size())));
+        const auto is_for_daemon = [&](const daemon_token& t) { return t.daemon == daemon; };
         if (!is_daemon_name(daemon) || !url.starts_with(scheme) || url.size() == scheme.size() ||
             url.find_first_of("/?#@ ", scheme.size()) != url.npos)
-            env.add_error(
-                "DAEMON_URLS: '" + std::string(one) + "' must have the form <daemon>=http://host:port");
-        else if (std::none_of(tokens.begin(), tokens.end(), is_its))
+            env.add_error("DAEMON_URLS: '" + std::string(trimmed_entry) +
+                          "' must have the form <daemon>=http://host:port");
+        else if (std::none_of(tokens.begin(), tokens.end(), is_for_daemon))
             env.add_error("DAEMON_TOKENS: the token of " + daemon +
                           " is missing, but the daemon is listed in DAEMON_URLS");
         else if (!out.emplace(daemon, url).second)
@@ -118,13 +118,13 @@ std::vector<std::string> read_proxies(runtime::environment& env)
     std::vector<std::string> out;
     if (setting.empty())
         return out;
-    for (std::size_t at = 0; at <= setting.size();) {
-        const auto comma = std::min(setting.find(',', at), setting.size());
-        std::string one(base::trimmed(std::string_view(setting).substr(at, comma - at)));
-        at = comma + 1;
+    for (std::size_t start = 0; start <= setting.size();) {
+        const auto comma = std::min(setting.find(',', start), setting.size());
+        std::string entry(base::trimmed(std::string_view(setting).substr(start, comma - start)));
+        start = comma + 1;
         try {
-            const http::trusted_proxies known({one});
-            out.push_back(std::move(one));
+            const http::trusted_proxies known({entry});
+            out.push_back(std::move(entry));
         }
         catch (const std::invalid_argument& no) {
             env.add_error(std::string("TRUSTED_PROXIES: ") + no.what());
@@ -173,15 +173,15 @@ std::optional<course_settings> read_course_settings(runtime::environment& env)
 }
 
 // The provider is off without a client id. An id without a secret, or the reverse, is an error.
-oidc_settings read_provider(
-    runtime::environment& env, const std::string& prefix, const std::string& whose, const std::string& issuer)
+oidc_settings read_provider(runtime::environment& env, const std::string& prefix,
+    const std::string& provider_name, const std::string& issuer)
 {
     oidc_settings out;
     out.client_id =
-        env.text(prefix + "_CLIENT_ID", "sign-in with " + whose + ": client ID; empty: disabled", "");
+        env.text(prefix + "_CLIENT_ID", "sign-in with " + provider_name + ": client ID; empty: disabled", "");
     out.client_secret =
-        env.secret(prefix + "_CLIENT_SECRET", "sign-in with " + whose + ": client secret", false);
-    out.issuer = env.url(prefix + "_ISSUER", "for tests: OpenID Connect issuer of " + whose, issuer);
+        env.secret(prefix + "_CLIENT_SECRET", "sign-in with " + provider_name + ": client secret", false);
+    out.issuer = env.url(prefix + "_ISSUER", "for tests: OpenID Connect issuer of " + provider_name, issuer);
     if (out.client_id.empty() != out.client_secret.empty())
         env.add_error(prefix + "_CLIENT_ID and " + prefix + "_CLIENT_SECRET must be set together");
     return out;
@@ -191,9 +191,9 @@ oidc_settings read_provider(
 std::vector<base::secret> read_other_bots(runtime::environment& env)
 {
     std::vector<base::secret> out;
-    const auto add = [&](const std::string& prefix, const std::string& whose) {
+    const auto add = [&](const std::string& prefix, const std::string& bot_description) {
         auto token = runtime::read_bot_token(env, prefix + "_TOKEN",
-            "token of " + whose + ", whose users can also sign in to the Mini App", false);
+            "token of " + bot_description + ", whose users can also sign in to the Mini App", false);
         if (!token.empty())
             out.push_back(std::move(token));
     };

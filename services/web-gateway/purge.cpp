@@ -32,7 +32,7 @@ namespace {
 
 constexpr int purge_batch_size = 5000;
 
-async::task<void> purge_in_batches(db::pool& db, std::string what, int (*forget)(db::transaction&, int))
+async::task<void> purge_in_batches(db::pool& db, std::string kind, int (*forget)(db::transaction&, int))
 {
     int total = 0;
     int gone = purge_batch_size;
@@ -41,7 +41,7 @@ async::task<void> purge_in_batches(db::pool& db, std::string what, int (*forget)
         total += gone;
     }
     if (total > 0)
-        log::info("purged old rows", {{"what", what}, {"rows", total}});
+        log::info("purged old rows", {{"kind", kind}, {"rows", total}});
 }
 
 } // namespace

@@ -201,9 +201,10 @@ std::vector<http::route> routes(gateway& app)
 {
     using namespace api_scope;
     // Accepts the admin token, and personal keys that have `scope` and whose owner satisfies `over`. For a
-    // member of a team, the courses count where the member holds `needed`.
-    const auto tools = [&app](std::string_view scope, access_level over, right needed, api_handler handler) {
-        return with_api_auth(app, {scope, over, false, needed}, handler);
+    // member of a team, the courses count where the member holds `required_right`.
+    const auto tools = [&app](std::string_view scope, access_level over, right required_right,
+                           api_handler handler) {
+        return with_api_auth(app, {scope, over, false, required_right}, handler);
     };
     const auto admin = [&app](api_handler handler) { return with_api_auth(app, {}, handler); };
     const auto daemons = [&app](api_handler handler) {

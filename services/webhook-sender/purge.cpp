@@ -8,8 +8,8 @@ async::task<void> purge_old_deliveries(db::pool& db)
 {
     static constexpr int slice_rows = 5000;
     auto body = [](db::transaction& tx) { return purge_deliveries(tx, slice_rows); };
-    for (int gone = slice_rows; gone == slice_rows;)
-        gone = co_await db.transact(body);
+    for (int deleted_count = slice_rows; deleted_count == slice_rows;)
+        deleted_count = co_await db.transact(body);
 }
 
 } // namespace coursegate::webhook_sender

@@ -19,28 +19,28 @@ try {
         throw std::runtime_error("bench_certificates FOLDER SECONDS [SIGNATURE.png]");
     const std::string folder = argv[1];
     const std::string site_url = "https://school.example";
-    rewards::certificate_document p{"4kX9vQ2mTz7N", 1, "ru", "Школа Python", "Анна Петрова",
+    rewards::certificate_document document{"4kX9vQ2mTz7N", 1, "ru", "Школа Python", "Анна Петрова",
         "за прохождение курса", "Python с нуля", {{5, "Python", 49}},
         rewards::passed_exam{"Итоговый", 92, 70}, base::now(), "Клара Орлова", "Преподаватель"};
     std::ostringstream file;
     if (argc > 3) {
         file << std::ifstream(argv[3], std::ios::binary).rdbuf();
-        p.signature = "signature.png";
+        document.signature = "signature.png";
     }
     const auto png = file.str();
     const site::pages pages;
     std::ofstream(folder + "/paper.pdf", std::ios::binary)
-        << render_certificate_pdf(pages.translations(), p, site_url, png);
+        << render_certificate_pdf(pages.translations(), document, site_url, png);
     std::ofstream(folder + "/paper.html") << pages.render_partial(
-        "certificate_document", document_view_data(pages.translations(), p, site_url), {});
+        "certificate_document", document_view_data(pages.translations(), document, site_url), {});
 
     const std::chrono::duration<double> wanted(std::stod(argv[2]));
     const auto began = clock::now();
     int count = 0;
     for (; clock::now() - began < wanted; ++count) {
-        p.code = "4kX9vQ" + std::to_string(100'000 + count);
-        p.name = count % 2 == 0 ? "Анна Петрова" : "Александра Константинопольская";
-        render_certificate_pdf(pages.translations(), p, site_url, png);
+        document.code = "4kX9vQ" + std::to_string(100'000 + count);
+        document.name = count % 2 == 0 ? "Анна Петрова" : "Александра Константинопольская";
+        render_certificate_pdf(pages.translations(), document, site_url, png);
     }
     std::cout << count / std::chrono::duration<double>(clock::now() - began).count() << '\n';
 }

@@ -43,42 +43,42 @@ double seconds_since(clock_type::time_point start)
     return seconds_between(start, clock_type::now());
 }
 
-double median(std::vector<double> v)
+double median(std::vector<double> values)
 {
-    std::sort(v.begin(), v.end());
-    return v[v.size() / 2];
+    std::sort(values.begin(), values.end());
+    return values[values.size() / 2];
 }
 
-double median_ratio(std::vector<double> ours, const std::vector<double>& theirs)
+double median_ratio(std::vector<double> measured, const std::vector<double>& baseline)
 {
-    std::transform(ours.begin(), ours.end(), theirs.begin(), ours.begin(), std::divides<>());
-    return median(std::move(ours));
+    std::transform(measured.begin(), measured.end(), baseline.begin(), measured.begin(), std::divides<>());
+    return median(std::move(measured));
 }
 
-events::lesson_passed sample_event(std::int64_t n)
+events::lesson_passed sample_event(std::int64_t number)
 {
-    events::lesson_passed e;
-    e.course_id = 247644;
-    e.stepik_user_id = 900000000 + n;
-    e.lesson_id = 1855603;
-    e.latest_passed_at = base::now();
-    e.seen_at = base::now();
-    return e;
+    events::lesson_passed event;
+    event.course_id = 247644;
+    event.stepik_user_id = 900000000 + number;
+    event.lesson_id = 1855603;
+    event.latest_passed_at = base::now();
+    event.seen_at = base::now();
+    return event;
 }
 
 // --- bare librabbitmq --------------------------------------------------------------------------------
 
-void check_amqp_reply(amqp_rpc_reply_t reply, const char* what)
+void check_amqp_reply(amqp_rpc_reply_t reply, const char* operation)
 {
     if (reply.reply_type != AMQP_RESPONSE_NORMAL) {
-        fmt::print(stderr, "bare librabbitmq: {} failed\n", what);
+        fmt::print(stderr, "bare librabbitmq: {} failed\n", operation);
         std::exit(1);
     }
 }
 
-amqp_connection_state_t raw_amqp_connect(const amqp::settings& s)
+amqp_connection_state_t raw_amqp_connect(const amqp::settings& settings)
 {
-    const auto& address = s.addresses.front();
+    const auto& address = settings.addresses.front();
     auto* connection = amqp_new_connection();
     auto* socket = amqp_tcp_socket_new(connection);
     if (amqp_socket_open(socket, address.host.c_str(), address.port) != AMQP_STATUS_OK)
@@ -92,12 +92,12 @@ amqp_connection_state_t raw_amqp_connect(const amqp::settings& s)
 }
 
 // Publishes `count` messages with a window of confirms; messages per second.
-double raw_amqp_publish(const amqp::settings& s, const std::vector<std::string>& bodies)
+double raw_amqp_publish(const amqp::settings& settings, const std::vector<std::string>& bodies)
 {
-    auto* connection = raw_amqp_connect(s);
+    auto* connection = raw_amqp_connect(settings);
     amqp_confirm_select(connection, 1);
     check_amqp_reply(amqp_get_rpc_reply(connection), "confirm.select");
-    const auto exchange = s.prefix + ".events";
+    const auto exchange = settings.prefix + ".events";
     const std::string key = "lesson_passed.v1";
     amqp_basic_properties_t properties{};
     properties._flags =
@@ -145,17 +145,17 @@ constexpr db::statement insert_effect{"bench.insert_effect",
 
 // `consumers` threads, each its own broker and database connection, one transaction per message with the
 // inbox row and the effect; messages per second.
-double raw_amqp_consume(const amqp::settings& s, const db::settings& database, std::size_t count)
+double raw_amqp_consume(const amqp::settings& settings, const db::settings& database, std::size_t count)
 {
     std::atomic<std::size_t> done{0};
     const auto start = clock_type::now();
     std::vector<std::thread> threads;
     for (int n = 0; n < consumers; ++n)
         threads.emplace_back([&] {
-            auto* connection = raw_amqp_connect(s);
+            auto* connection = raw_amqp_connect(settings);
             db::session session{database};
             amqp_basic_qos(connection, 1, 0, 100 / consumers, 0);
-            const auto name = s.prefix + "." + queue_name;
+            const auto name = settings.prefix + "." + queue_name;
             amqp_basic_consume(
                 connection, 1, amqp_cstring_bytes(name.c_str()), amqp_empty_bytes, 0, 0, 0, amqp_empty_table);
             check_amqp_reply(amqp_get_rpc_reply(connection), "consume");
@@ -245,7 +245,9 @@ constexpr db::statement select_major_version{
 
 std::pair<std::int64_t, std::int64_t> db_maintenance_counts(db::transaction& tx)
 {
-    const auto number = [&](const db::statement& s) { return db::get<std::int64_t>(tx.exec(s)[0], "n"); };
+    const auto number = [&](const db::statement& statement) {
+        return db::get<std::int64_t>(tx.exec(statement)[0], "n");
+    };
     return {number(number(select_major_version) < 17 ? count_checkpoints_before_17 : count_checkpoints),
         number(count_vacuums)};
 }
@@ -258,12 +260,12 @@ struct relay_results
     std::vector<double> confirms; // milliseconds from the commit to the broker's confirm
 };
 
-double delay_after_commit(clock_type::time_point committed, clock_type::time_point then)
+double delay_after_commit(clock_type::time_point committed, clock_type::time_point arrived_at)
 {
-    return std::max(0.0, std::chrono::duration<double, std::milli>(then - committed).count());
+    return std::max(0.0, std::chrono::duration<double, std::milli>(arrived_at - committed).count());
 }
 
-relay_results benchmark_outbox_relay(const amqp::settings& s, const amqp::topology& t,
+relay_results benchmark_outbox_relay(const amqp::settings& settings, const amqp::topology& topology,
     const db::settings& database, const std::vector<events::envelope>& envelopes, bool measure_wake_up)
 {
     boost::asio::io_context loop;
@@ -272,8 +274,8 @@ relay_results benchmark_outbox_relay(const amqp::settings& s, const amqp::topolo
         loop,
         [&]() -> async::task<void> {
             db::pool pool{loop.get_executor(), database};
-            amqp::publisher publisher{loop.get_executor(), s, t};
-            timing_publisher noting{publisher};
+            amqp::publisher publisher{loop.get_executor(), settings, topology};
+            timing_publisher timed_publisher{publisher};
             co_await pool.start();
             co_await publisher.start();
             for (std::size_t i = 0; i < envelopes.size(); i += 1000) {
@@ -281,12 +283,12 @@ relay_results benchmark_outbox_relay(const amqp::settings& s, const amqp::topolo
                     envelopes.begin() + static_cast<std::ptrdiff_t>(std::min(envelopes.size(), i + 1000)));
                 co_await pool.transact([&](db::transaction& tx) { outbox::add_envelopes(tx, slice); });
             }
-            outbox::relay relay{loop.get_executor(), pool, noting};
+            outbox::relay relay{loop.get_executor(), pool, timed_publisher};
             const auto before = co_await pool.snapshot(db_maintenance_counts);
             const auto start = clock_type::now();
             co_await relay.start();
             // Do not poll the table meanwhile: counting it 50 times a second would slow the relay.
-            while (noting.events < envelopes.size())
+            while (timed_publisher.events < envelopes.size())
                 co_await async::sleep_for(std::chrono::milliseconds(2));
             bool done = false;
             while (!done) {
@@ -298,18 +300,18 @@ relay_results benchmark_outbox_relay(const amqp::settings& s, const amqp::topolo
             const auto after = co_await pool.snapshot(db_maintenance_counts);
             out.relay_trace = fmt::format(
                 "relay {:.2f} s, {:.2f} of them with something at the broker (a batch at most {:.2f}); checkpoints {}, vacuums {}",
-                took, noting.busy, noting.max_duration, after.first - before.first,
+                took, timed_publisher.busy, timed_publisher.max_duration, after.first - before.first,
                 after.second - before.second);
-            for (int n = 0; measure_wake_up && n < 200; ++n) {
+            for (int number = 0; measure_wake_up && number < 200; ++number) {
                 co_await async::sleep_for(std::chrono::milliseconds(15));
-                noting.confirmed = {};
-                const auto e = sample_event(n);
+                timed_publisher.confirmed = {};
+                const auto e = sample_event(number);
                 co_await pool.transact([&](db::transaction& tx) { outbox::add(tx, "bench", e); });
                 const auto committed = clock_type::now();
-                while (noting.confirmed == clock_type::time_point{})
+                while (timed_publisher.confirmed == clock_type::time_point{})
                     co_await async::sleep_for(std::chrono::microseconds(200));
-                out.wake_ups.push_back(delay_after_commit(committed, noting.submitted));
-                out.confirms.push_back(delay_after_commit(committed, noting.confirmed));
+                out.wake_ups.push_back(delay_after_commit(committed, timed_publisher.submitted));
+                out.confirms.push_back(delay_after_commit(committed, timed_publisher.confirmed));
             }
             co_await relay.stop();
             co_await publisher.stop();
@@ -319,8 +321,8 @@ relay_results benchmark_outbox_relay(const amqp::settings& s, const amqp::topolo
     return out;
 }
 
-double benchmark_consumer(
-    const amqp::settings& s, const amqp::topology& t, const db::settings& database, std::size_t count)
+double benchmark_consumer(const amqp::settings& settings, const amqp::topology& topology,
+    const db::settings& database, std::size_t count)
 {
     boost::asio::io_context loop;
     double rate = 0;
@@ -328,7 +330,7 @@ double benchmark_consumer(
         loop,
         [&]() -> async::task<void> {
             db::pool pool{loop.get_executor(), database};
-            amqp::publisher publisher{loop.get_executor(), s, t};
+            amqp::publisher publisher{loop.get_executor(), settings, topology};
             co_await pool.start();
             co_await publisher.start();
             std::size_t done = 0;
@@ -344,7 +346,7 @@ double benchmark_consumer(
                     ++done;
                     co_return events::verdict::ack();
                 });
-            amqp::consumer consumer{loop.get_executor(), s, t, subscriptions, publisher};
+            amqp::consumer consumer{loop.get_executor(), settings, topology, subscriptions, publisher};
             const auto start = clock_type::now();
             co_await consumer.start();
             while (done < count)
@@ -401,11 +403,12 @@ int main(int argc, char** argv)
         const bool peer_first = round % 2 == 0;
         if (peer_first)
             peer();
-        auto ours = benchmark_outbox_relay(broker.settings(), topology, settings, envelopes, round == 0);
-        relay_rates.push_back(ours.relay_rate);
-        if (!ours.wake_ups.empty()) {
-            wake_ups = ours.wake_ups;
-            confirms = ours.confirms;
+        auto relay_result =
+            benchmark_outbox_relay(broker.settings(), topology, settings, envelopes, round == 0);
+        relay_rates.push_back(relay_result.relay_rate);
+        if (!relay_result.wake_ups.empty()) {
+            wake_ups = relay_result.wake_ups;
+            confirms = relay_result.confirms;
         }
         our_consumed.push_back(benchmark_consumer(broker.settings(), topology, settings, count));
         forget();
@@ -414,7 +417,7 @@ int main(int argc, char** argv)
         fmt::print("  round {}: publish bare {:>7.0f}/s relay {:>7.0f}/s | consume bare {:>6.0f}/s ours "
                    "{:>6.0f}/s\n",
             round + 1, bare_rates.back(), relay_rates.back(), bare_consumed.back(), our_consumed.back());
-        fmt::print("           {}\n", ours.relay_trace);
+        fmt::print("           {}\n", relay_result.relay_trace);
     }
     std::sort(wake_ups.begin(), wake_ups.end());
     const auto relay_ratio = median_ratio(relay_rates, bare_rates);

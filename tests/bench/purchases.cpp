@@ -30,17 +30,19 @@ public:
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(30); }
 
     async::task<account_mode> verify_account(const provider_account&) override { co_return account_mode{}; }
-    async::task<payment_response> create_payment(const provider_account& a, const payment_request& p) override
+    async::task<payment_response> create_payment(
+        const provider_account& account, const payment_request& request) override
     {
-        return fetch_payment(a, p);
+        return fetch_payment(account, request);
     }
-    async::task<payment_response> fetch_payment(const provider_account&, const payment_request& p) override
+    async::task<payment_response> fetch_payment(
+        const provider_account&, const payment_request& request) override
     {
         payment_response out;
         out.transition = payment_trigger::succeeded;
-        out.provider_object_id = base::to_string(p.payment_id);
-        out.amount = p.amount;
-        out.reference = p.reference();
+        out.provider_object_id = base::to_string(request.payment_id);
+        out.amount = request.amount;
+        out.reference = request.reference();
         co_return out;
     }
     async::task<refund_response> refund(const provider_account&, const refund_request&) override
@@ -67,15 +69,15 @@ struct purchase_handler
 
     async::task<http::response> operator()(http::request&) const
     {
-        order_input w;
-        w.order_id = base::new_uuid();
-        w.product_id = product;
-        w.user_id = base::new_uuid();
-        w.email = "buyer@example.org";
-        w.code = code;
-        w.payment_method = "transfer";
+        order_input input;
+        input.order_id = base::new_uuid();
+        input.product_id = product;
+        input.user_id = base::new_uuid();
+        input.email = "buyer@example.org";
+        input.code = code;
+        input.payment_method = "transfer";
         const auto placed =
-            co_await database.transact([&](db::transaction& tx) { return place_order(tx, w); });
+            co_await database.transact([&](db::transaction& tx) { return place_order(tx, input); });
         if (!placed.payment_id)
             co_return http::response::error(409, "refused", "The order did not come to be.");
         co_await money.poll_payment_now(*placed.payment_id);
@@ -90,10 +92,10 @@ int main(int argc, char** argv)
     if (argc != 4)
         return 2;
     boost::asio::io_context loop{1};
-    db::settings there;
-    there.url = base::secret(std::getenv("DATABASE_URL"));
-    there.search_path = "billing";
-    db::pool db(loop.get_executor(), there);
+    db::settings db_settings;
+    db_settings.url = base::secret(std::getenv("DATABASE_URL"));
+    db_settings.search_path = "billing";
+    db::pool db(loop.get_executor(), db_settings);
     const base::keyring keys(base::secret(base::to_base64(std::string(32, 'k'))));
     providers all;
     all.push_back(std::make_unique<instant_payment_provider>());

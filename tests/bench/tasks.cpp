@@ -37,7 +37,7 @@ struct use_unit_handler
         params.task_id = base::new_uuid();
         params.package_id = package;
         site::actor by;
-        by.who = "user/bench";
+        by.principal = "user/bench";
         const auto used =
             co_await db.transact([&](db::transaction& tx) { return create_submission(tx, by, who, params); });
         if (!used.created)
@@ -55,21 +55,21 @@ struct complete_task_handler
     async::task<http::response> operator()(http::request&)
     {
         lease_request params;
-        params.who.worker_id = workers[next++ % workers.size()];
+        params.assignee.worker_id = workers[next++ % workers.size()];
         const lease_filter any;
-        const auto given = co_await work.wait_and_lease_tasks(any, params, std::chrono::seconds(0));
-        if (given.empty())
+        const auto leased = co_await work.wait_and_lease_tasks(any, params, std::chrono::seconds(0));
+        if (leased.empty())
             co_return http::response::error(409, "refused", "No task is left.");
-        lease_report r;
-        r.task_id = given[0].task_id;
-        r.token = given[0].token;
-        r.worker_id = params.who.worker_id;
-        r.message = "Done.";
-        r.by.who = "user/bench";
-        const auto response = co_await work.submit_report(r);
+        lease_report report;
+        report.task_id = leased[0].task_id;
+        report.token = leased[0].token;
+        report.worker_id = params.assignee.worker_id;
+        report.message = "Done.";
+        report.by.principal = "user/bench";
+        const auto response = co_await work.submit_report(report);
         if (response.outcome != report_outcome::accepted)
             co_return http::response::error(409, "refused", "The result was not accepted.");
-        co_return http::response::json(200, {{"task", given[0].number}});
+        co_return http::response::json(200, {{"task", leased[0].number}});
     }
 };
 
@@ -80,10 +80,10 @@ int main(int argc, char** argv)
     if (argc != 4)
         return 2;
     boost::asio::io_context loop{1};
-    db::settings there;
-    there.url = base::secret(std::getenv("DATABASE_URL"));
-    there.search_path = "fulfilment";
-    db::pool db(loop.get_executor(), there);
+    db::settings db_settings;
+    db_settings.url = base::secret(std::getenv("DATABASE_URL"));
+    db_settings.search_path = "fulfilment";
+    db::pool db(loop.get_executor(), db_settings);
     task_queue work(loop.get_executor(), db);
     use_unit_handler units{db, base::parse_uuid(argv[2]).value(), std::atoi(argv[3])};
     complete_task_handler workers{work, {}};

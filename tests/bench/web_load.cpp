@@ -47,10 +47,10 @@ int try_connection(int port, int from)
 {
     const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
     if (from != 0) {
-        sockaddr_in mine{};
-        mine.sin_family = AF_INET;
-        mine.sin_addr.s_addr = htonl(0x7f000100u + static_cast<std::uint32_t>(from));
-        ::bind(fd, reinterpret_cast<sockaddr*>(&mine), sizeof mine);
+        sockaddr_in local_address{};
+        local_address.sin_family = AF_INET;
+        local_address.sin_addr.s_addr = htonl(0x7f000100u + static_cast<std::uint32_t>(from));
+        ::bind(fd, reinterpret_cast<sockaddr*>(&local_address), sizeof local_address);
     }
     sockaddr_in server{};
     server.sin_family = AF_INET;
@@ -98,7 +98,7 @@ std::string_view header_value(std::string_view head, std::string_view name)
 class latency_stats
 {
 public:
-    void add(milliseconds took) { all_.push_back(static_cast<float>(took.count())); }
+    void add(milliseconds elapsed) { all_.push_back(static_cast<float>(elapsed.count())); }
     std::size_t count() const { return all_.size(); }
     std::string percentiles_json()
     {
@@ -139,10 +139,10 @@ public:
         }
     }
 
-    void run(std::chrono::milliseconds lasts)
+    void run(std::chrono::milliseconds duration)
     {
         began_ = steady::now();
-        const auto end = began_ + lasts;
+        const auto end = began_ + duration;
         std::vector<epoll_event> ready(all_.size());
         // A short run on a busy machine continues until its first response.
         for (auto now = began_; now < (times_.count() > 0 ? end : end + first_response_timeout);
@@ -157,21 +157,21 @@ public:
             for (int i = 0; i < count; ++i)
                 read_response(*static_cast<connection*>(ready[static_cast<std::size_t>(i)].data.ptr));
         }
-        const auto took = std::chrono::duration<double>(steady::now() - began_).count();
+        const auto elapsed = std::chrono::duration<double>(steady::now() - began_).count();
         fmt::print("{{\"per_second\": {:.1f}, \"failed\": {}, \"bytes\": {}, {}}}\n",
-            static_cast<double>(times_.count()) / took, failed_,
+            static_cast<double>(times_.count()) / elapsed, failed_,
             times_.count() > 0 ? bytes_ / times_.count() : 0, times_.percentiles_json());
     }
     bool is_successful() const { return failed_ == 0 && times_.count() > 0; }
 
 private:
-    void send_request(connection& c)
+    void send_request(connection& client)
     {
-        c.fd = connect_or_exit(port_);
+        client.fd = connect_or_exit(port_);
         epoll_event event{};
         event.events = EPOLLIN;
-        event.data.ptr = &c;
-        ::epoll_ctl(epoll_, EPOLL_CTL_ADD, c.fd, &event);
+        event.data.ptr = &client;
+        ::epoll_ctl(epoll_, EPOLL_CTL_ADD, client.fd, &event);
     }
 
     steady::time_point next_request_time() const
@@ -185,54 +185,55 @@ private:
     void send_due_requests(steady::time_point now)
     {
         while (!free_.empty() && (per_second_ == 0 || next_request_time() <= now)) {
-            auto& c = *free_.front();
+            auto& client = *free_.front();
             free_.pop_front();
-            c.due = per_second_ > 0 ? next_request_time() : now;
+            client.due = per_second_ > 0 ? next_request_time() : now;
             const auto& by = cookies_[sent_++ % cookies_.size()];
             const auto request = fmt::format("GET {} HTTP/1.1\r\nHost: 127.0.0.1:{}\r\n{}{}\r\n\r\n", path_,
                 port_, by.find(": ") == by.npos ? "Cookie: " : "", by);
-            if (::send(c.fd, request.data(), request.size(), MSG_NOSIGNAL) !=
+            if (::send(client.fd, request.data(), request.size(), MSG_NOSIGNAL) !=
                 static_cast<ssize_t>(request.size()))
                 ++failed_;
         }
     }
 
-    void read_response(connection& c)
+    void read_response(connection& client)
     {
-        const auto got = ::recv(c.fd, buffer_.data(), buffer_.size(), 0);
-        std::string_view bytes(buffer_.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+        const auto bytes_read = ::recv(client.fd, buffer_.data(), buffer_.size(), 0);
+        std::string_view bytes(buffer_.data(), static_cast<std::size_t>(std::max<ssize_t>(bytes_read, 0)));
         if (bytes.empty()) { // in the middle of a response, or while it was asked for one
             ++failed_;
-            return finish_request(c, true);
+            return finish_request(client, true);
         }
         bytes_ += bytes.size();
-        if (c.missing == 0) {
-            c.head += bytes;
-            const auto blank = c.head.find("\r\n\r\n");
-            if (blank == c.head.npos)
+        if (client.missing == 0) {
+            client.head += bytes;
+            const auto blank = client.head.find("\r\n\r\n");
+            if (blank == client.head.npos)
                 return;
-            const std::string_view head(c.head.data(), blank + 2);
+            const std::string_view head(client.head.data(), blank + 2);
             failed_ += head[9] == '2' || head[9] == '3' ? 0 : 1;
-            c.closes = header_value(head, "\r\nConnection: ") == "close";
+            client.closes = header_value(head, "\r\nConnection: ") == "close";
             const auto length = header_value(head, "\r\nContent-Length: ");
-            c.missing = std::strtoul(std::string(length).c_str(), nullptr, 10) - (c.head.size() - blank - 4);
+            client.missing =
+                std::strtoul(std::string(length).c_str(), nullptr, 10) - (client.head.size() - blank - 4);
         }
         else
-            c.missing -= bytes.size();
-        if (c.missing == 0)
-            finish_request(c, c.closes);
+            client.missing -= bytes.size();
+        if (client.missing == 0)
+            finish_request(client, client.closes);
     }
 
-    void finish_request(connection& c, bool closes)
+    void finish_request(connection& client, bool closes)
     {
-        times_.add(steady::now() - c.due);
-        c.head.clear();
-        c.missing = 0;
+        times_.add(steady::now() - client.due);
+        client.head.clear();
+        client.missing = 0;
         if (closes) {
-            ::close(c.fd);
-            send_request(c);
+            ::close(client.fd);
+            send_request(client);
         }
-        free_.push_back(&c);
+        free_.push_back(&client);
     }
 
     int port_;
@@ -264,10 +265,10 @@ milliseconds parse_time_of_day(std::string_view text)
 }
 
 int measure_event_stream_latency(int port, const std::string& path, const std::string& token,
-    std::size_t count, std::chrono::milliseconds lasts)
+    std::size_t count, std::chrono::milliseconds duration)
 {
     constexpr std::string_view mark = "\"time\":\"";
-    constexpr std::size_t whole = mark.size() + 27;
+    constexpr std::size_t mark_length = mark.size() + 27;
     constexpr milliseconds a_day = std::chrono::hours(24);
     struct stream
     {
@@ -281,43 +282,45 @@ int measure_event_stream_latency(int port, const std::string& path, const std::s
     const auto request =
         fmt::format("GET {} HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer {}\r\n\r\n", path, token);
     for (std::size_t i = 0; i < count; ++i) {
-        auto& s = all.emplace_back(stream{connect_or_exit(port)});
+        auto& subscriber = all.emplace_back(stream{connect_or_exit(port)});
         epoll_event event{};
         event.events = EPOLLIN;
-        event.data.ptr = &s;
-        ::epoll_ctl(epoll, EPOLL_CTL_ADD, s.fd, &event);
-        if (::send(s.fd, request.data(), request.size(), MSG_NOSIGNAL) < 0)
+        event.data.ptr = &subscriber;
+        ::epoll_ctl(epoll, EPOLL_CTL_ADD, subscriber.fd, &event);
+        if (::send(subscriber.fd, request.data(), request.size(), MSG_NOSIGNAL) < 0)
             return 1;
     }
     latency_stats times;
     std::size_t ended = 0;
     std::vector<char> buffer(1 << 18);
     std::vector<epoll_event> ready(count);
-    const auto end = steady::now() + lasts;
+    const auto end = steady::now() + duration;
     while (steady::now() < end) {
         const int woken = ::epoll_wait(epoll, ready.data(), static_cast<int>(count), 100);
         for (int i = 0; i < woken; ++i) {
-            auto& s = *static_cast<stream*>(ready[static_cast<std::size_t>(i)].data.ptr);
-            const auto got = ::recv(s.fd, buffer.data(), buffer.size(), 0);
-            if (got <= 0) {
+            auto& subscriber = *static_cast<stream*>(ready[static_cast<std::size_t>(i)].data.ptr);
+            const auto bytes_read = ::recv(subscriber.fd, buffer.data(), buffer.size(), 0);
+            if (bytes_read <= 0) {
                 ++ended;
-                ::close(s.fd);
+                ::close(subscriber.fd);
                 continue;
             }
             const milliseconds now =
                 std::chrono::system_clock::now().time_since_epoch() % std::chrono::hours(24);
-            s.rest.append(buffer.data(), static_cast<std::size_t>(got));
-            std::size_t at = 0;
-            for (std::size_t found;
-                (found = s.rest.find(mark, at)) != s.rest.npos && found + whole <= s.rest.size();
-                at = found + whole)
+            subscriber.rest.append(buffer.data(), static_cast<std::size_t>(bytes_read));
+            std::size_t offset = 0;
+            for (std::size_t found; (found = subscriber.rest.find(mark, offset)) != subscriber.rest.npos &&
+                                    found + mark_length <= subscriber.rest.size();
+                offset = found + mark_length)
             {
-                const auto took =
-                    now - parse_time_of_day(std::string_view(s.rest).substr(found + mark.size(), 27));
-                times.add(took < milliseconds(0) ? took + a_day : took);
-                ++s.events;
+                const auto elapsed =
+                    now -
+                    parse_time_of_day(std::string_view(subscriber.rest).substr(found + mark.size(), 27));
+                times.add(elapsed < milliseconds(0) ? elapsed + a_day : elapsed);
+                ++subscriber.events;
             }
-            s.rest.erase(0, std::max(at, s.rest.size() - std::min(s.rest.size(), whole)));
+            subscriber.rest.erase(
+                0, std::max(offset, subscriber.rest.size() - std::min(subscriber.rest.size(), mark_length)));
         }
     }
     const auto [min_it, max_it] = std::minmax_element(
@@ -342,9 +345,9 @@ public:
         }
     }
 
-    void run(std::chrono::milliseconds lasts)
+    void run(std::chrono::milliseconds duration)
     {
-        const auto end = steady::now() + lasts;
+        const auto end = steady::now() + duration;
         std::vector<epoll_event> ready(1024);
         std::signal(SIGTERM, [](int) { is_stop_requested = 1; });
         for (auto now = steady::now(); now < end && is_stop_requested == 0; now = steady::now()) {
@@ -379,13 +382,13 @@ private:
         return std::chrono::duration_cast<steady::duration>(all * (std::rand() / (RAND_MAX + 1.0)));
     }
 
-    int send_request(std::size_t i, const std::string& target, const char* more, std::uint64_t id)
+    int send_request(std::size_t i, const std::string& target, const char* extra_headers, std::uint64_t id)
     {
         const int fd = try_connection(port_, 1 + static_cast<int>(i % 100));
         if (fd < 0)
             return fd;
-        const auto request = fmt::format(
-            "GET {} HTTP/1.1\r\nHost: 127.0.0.1\r\nCookie: {}\r\n{}\r\n", target, all_[i].cookie, more);
+        const auto request = fmt::format("GET {} HTTP/1.1\r\nHost: 127.0.0.1\r\nCookie: {}\r\n{}\r\n", target,
+            all_[i].cookie, extra_headers);
         ::send(fd, request.data(), request.size(), MSG_NOSIGNAL);
         epoll_event watch{};
         watch.events = EPOLLIN;
@@ -396,57 +399,59 @@ private:
 
     void run_due_requests(std::size_t i, steady::time_point now)
     {
-        auto& p = all_[i];
-        if (p.stream < 0 && now >= p.reconnect_at) {
-            const auto age = std::chrono::ceil<std::chrono::seconds>(now - p.requested_at).count();
-            p.stream =
+        auto& open_page = all_[i];
+        if (open_page.stream < 0 && now >= open_page.reconnect_at) {
+            const auto age = std::chrono::ceil<std::chrono::seconds>(now - open_page.requested_at).count();
+            open_page.stream =
                 send_request(i, fmt::format("/dashboard/updates?age={}", std::max<long>(1, age)), "", 2 * i);
-            if (p.stream < 0)
-                p.reconnect_at = now + random_delay(spread_);
-            else if (p.next == steady::time_point{})
-                p.next = now + std::chrono::seconds(15);
+            if (open_page.stream < 0)
+                open_page.reconnect_at = now + random_delay(spread_);
+            else if (open_page.next == steady::time_point{})
+                open_page.next = now + std::chrono::seconds(15);
         }
-        if (p.stream >= 0 && p.refresh_fd < 0 && now >= p.next) {
-            p.refresh_fd = send_request(i, path_, "Connection: close\r\n", 2 * i + 1);
-            p.requested_at = now;
-            p.next =
+        if (open_page.stream >= 0 && open_page.refresh_fd < 0 && now >= open_page.next) {
+            open_page.refresh_fd = send_request(i, path_, "Connection: close\r\n", 2 * i + 1);
+            open_page.requested_at = now;
+            open_page.next =
                 now + std::chrono::duration_cast<steady::duration>(std::chrono::seconds(15) + 3 * spread_);
         }
     }
 
-    void read_event_stream(page& p)
+    void read_event_stream(page& open_page)
     {
-        const auto got = ::recv(p.stream, buffer_.data(), buffer_.size(), 0);
-        const std::string_view bytes(buffer_.data(), static_cast<std::size_t>(std::max<ssize_t>(got, 0)));
+        const auto bytes_read = ::recv(open_page.stream, buffer_.data(), buffer_.size(), 0);
+        const std::string_view bytes(
+            buffer_.data(), static_cast<std::size_t>(std::max<ssize_t>(bytes_read, 0)));
         const bool is_refused = bytes.starts_with("HTTP/") && !bytes.starts_with("HTTP/1.1 200");
         if (bytes.empty() || is_refused) {
             ++broken_;
-            ::close(p.stream);
-            p.stream = -1;
-            p.reconnect_at = steady::now() + random_delay(spread_);
+            ::close(open_page.stream);
+            open_page.stream = -1;
+            open_page.reconnect_at = steady::now() + random_delay(spread_);
             return;
         }
         if (const auto at = bytes.rfind("retry: "); at != bytes.npos)
             spread_ = milliseconds(std::atoi(bytes.data() + at + 7)); // an event ends with a line
         if (bytes.find("event: changed") != bytes.npos)
-            p.next = steady::now();
+            open_page.next = steady::now();
     }
 
-    void read_refresh_response(page& p)
+    void read_refresh_response(page& open_page)
     {
-        const auto got = ::recv(p.refresh_fd, buffer_.data(), buffer_.size(), 0);
-        if (got > 0) {
-            if (p.response.size() < 12)
-                p.response.append(buffer_.data(), static_cast<std::size_t>(std::min<ssize_t>(got, 12)));
+        const auto bytes_read = ::recv(open_page.refresh_fd, buffer_.data(), buffer_.size(), 0);
+        if (bytes_read > 0) {
+            if (open_page.response.size() < 12)
+                open_page.response.append(
+                    buffer_.data(), static_cast<std::size_t>(std::min<ssize_t>(bytes_read, 12)));
             return;
         }
-        if (p.response.starts_with("HTTP/1.1 200"))
-            refreshes_.add(steady::now() - p.requested_at);
+        if (open_page.response.starts_with("HTTP/1.1 200"))
+            refreshes_.add(steady::now() - open_page.requested_at);
         else
             ++failed_;
-        p.response.clear();
-        ::close(p.refresh_fd);
-        p.refresh_fd = -1;
+        open_page.response.clear();
+        ::close(open_page.refresh_fd);
+        open_page.refresh_fd = -1;
     }
 
     int port_;
@@ -473,14 +478,14 @@ int main(int argc, char** argv)
     ::setrlimit(RLIMIT_NOFILE, &files);
     const int port = std::atoi(args[1].c_str());
     const auto count = std::stoul(args[4]);
-    const std::chrono::milliseconds lasts(std::lround(1000 * std::stod(args[5])));
+    const std::chrono::milliseconds duration(std::lround(1000 * std::stod(args[5])));
     if (args[0] == "streams")
-        return measure_event_stream_latency(port, args[2], args[3], count, lasts);
+        return measure_event_stream_latency(port, args[2], args[3], count, duration);
     if (args[0] == "pages") {
-        dashboard_clients(port, args[2], args[3], count).run(lasts);
+        dashboard_clients(port, args[2], args[3], count).run(duration);
         return 0;
     }
     load_generator load(port, args[2], args[3], count, args.size() > 6 ? std::stod(args[6]) : 0);
-    load.run(lasts);
+    load.run(duration);
     return load.is_successful() ? 0 : 1;
 }

@@ -67,9 +67,9 @@ private:
 
 struct event_contract
 {
-    explicit event_contract(const known_event& e)
-        : schema(read_json(e.folder / (e.routing_key + ".schema.json"))),
-          example(read_json(e.folder / (e.routing_key + ".example.json")))
+    explicit event_contract(const known_event& event)
+        : schema(read_json(event.folder / (event.routing_key + ".schema.json"))),
+          example(read_json(event.folder / (event.routing_key + ".example.json")))
     {}
 
     const nlohmann::json& example_data() const { return example.at("data"); }
@@ -103,47 +103,47 @@ TEST_CASE("every event is published by the source in its example and has a consu
 {
     std::map<std::string, std::set<std::string>> publishers;
     std::set<std::string> consumed, with_listings;
-    for (const auto& s : slices::all()) {
-        if (s.extends("billing.v_listings"))
-            with_listings.insert("/" + s.service);
-        for (const auto& key : s.publishes)
-            publishers[key].insert("/" + s.service);
-        for (const auto& q : s.queues)
+    for (const auto& slice : slices::all()) {
+        if (slice.extends("billing.v_listings"))
+            with_listings.insert("/" + slice.service);
+        for (const auto& key : slice.publishes)
+            publishers[key].insert("/" + slice.service);
+        for (const auto& q : slice.queues)
             consumed.insert(q.bindings.begin(), q.bindings.end());
     }
     std::set<std::string> ids;
-    for (const auto& e : known_events()) {
-        CAPTURE(e.routing_key);
-        const event_contract c(e);
-        CHECK(ids.insert(c.example.at("id").get<std::string>()).second);
-        CHECK(publishers[e.routing_key].contains(c.example.at("source").get<std::string>()));
+    for (const auto& event : known_events()) {
+        CAPTURE(event.routing_key);
+        const event_contract contract(event);
+        CHECK(ids.insert(contract.example.at("id").get<std::string>()).second);
+        CHECK(publishers[event.routing_key].contains(contract.example.at("source").get<std::string>()));
         // Any daemon may request a notification, write an audit entry, change an entitlement or request a sync. Every
         // other event has a single publisher.
         static const std::set<std::string> of_many{"notification_requested", "audit_entry_created",
             "entitlement_changed", "access_rule_changed", "sync_requested"};
-        if (e.type == "listings_changed") // each daemon publishes its own listings
-            CHECK(publishers[e.routing_key] == with_listings);
+        if (event.type == "listings_changed") // each daemon publishes its own listings
+            CHECK(publishers[event.routing_key] == with_listings);
         else
-            CHECK((publishers[e.routing_key].size() == 1 || of_many.contains(e.type)));
-        CHECK(consumed.contains(e.routing_key));
-        CHECK(events::title_of(e.type) == c.schema.schema_json().at("title").get<std::string>());
+            CHECK((publishers[event.routing_key].size() == 1 || of_many.contains(event.type)));
+        CHECK(consumed.contains(event.routing_key));
+        CHECK(events::title_of(event.type) == contract.schema.schema_json().at("title").get<std::string>());
     }
     CHECK(publishers.size() == known_events().size()); // none is published without a schema
 }
 
 TEST_CASE("every example validates against its schema and the envelope's")
 {
-    for (const auto& e : known_events()) {
-        CAPTURE(e.type);
-        const event_contract c(e);
-        CHECK(envelope_schema().validation_errors(c.example) == "");
-        CHECK(c.schema.validation_errors(c.example_data()) == "");
-        CHECK(c.schema.schema_json().at("$id") == "urn:coursegate:event:" + e.type + ":v1");
-        CHECK(c.schema.schema_json().at("$schema") == "http://json-schema.org/draft-07/schema#");
-        CHECK(c.schema.schema_json().at("additionalProperties") == true);
-        CHECK(keys_of(c.example_data()) ==
-              keys_of(c.properties())); // the example shows the optional members too
-        for (const auto& [name, property] : c.properties().items()) {
+    for (const auto& event : known_events()) {
+        CAPTURE(event.type);
+        const event_contract contract(event);
+        CHECK(envelope_schema().validation_errors(contract.example) == "");
+        CHECK(contract.schema.validation_errors(contract.example_data()) == "");
+        CHECK(contract.schema.schema_json().at("$id") == "urn:coursegate:event:" + event.type + ":v1");
+        CHECK(contract.schema.schema_json().at("$schema") == "http://json-schema.org/draft-07/schema#");
+        CHECK(contract.schema.schema_json().at("additionalProperties") == true);
+        CHECK(keys_of(contract.example_data()) ==
+              keys_of(contract.properties())); // the example shows the optional members too
+        for (const auto& [name, property] : contract.properties().items()) {
             CAPTURE(name);
             CHECK_FALSE(property.at("description").get<std::string>().empty());
         }
@@ -152,53 +152,53 @@ TEST_CASE("every example validates against its schema and the envelope's")
 
 TEST_CASE("every example round-trips through its struct")
 {
-    for (const auto& e : known_events()) {
-        CAPTURE(e.type);
-        const event_contract c(e);
-        const auto envelope = events::parse_envelope(c.example.dump());
+    for (const auto& event : known_events()) {
+        CAPTURE(event.type);
+        const event_contract contract(event);
+        const auto envelope = events::parse_envelope(contract.example.dump());
         REQUIRE(envelope.has_value());
-        CHECK(envelope->type == e.type);
-        CHECK(envelope->routing_key() == e.routing_key);
-        CHECK(nlohmann::json::parse(envelope->serialize()) == c.example);
+        CHECK(envelope->type == event.type);
+        CHECK(envelope->routing_key() == event.routing_key);
+        CHECK(nlohmann::json::parse(envelope->serialize()) == contract.example);
 
-        const auto again = e.round_trip(c.example_data());
+        const auto again = event.round_trip(contract.example_data());
         REQUIRE(again.has_value());
-        CHECK(*again == c.example_data());
+        CHECK(*again == contract.example_data());
     }
 }
 
 TEST_CASE("serialized events validate with all optional fields and with none")
 {
-    for (const auto& e : known_events()) {
-        CAPTURE(e.type);
-        const event_contract c(e);
-        auto bare = c.example_data();
-        for (const auto& name : keys_of(c.example_data()))
-            if (c.required_properties().count(name) == 0)
+    for (const auto& event : known_events()) {
+        CAPTURE(event.type);
+        const event_contract contract(event);
+        auto bare = contract.example_data();
+        for (const auto& name : keys_of(contract.example_data()))
+            if (contract.required_properties().count(name) == 0)
                 bare.erase(name);
-        for (const auto& data : {c.example_data(), bare}) {
-            const auto envelope = e.rewrap(data);
+        for (const auto& data : {contract.example_data(), bare}) {
+            const auto envelope = event.rewrap(data);
             REQUIRE(envelope.has_value());
             const auto body = nlohmann::json::parse(envelope->serialize());
             CHECK(envelope_schema().validation_errors(body) == "");
-            CHECK(c.schema.validation_errors(body.at("data")) == "");
+            CHECK(contract.schema.validation_errors(body.at("data")) == "");
             CHECK(body.at("data") == data);
-            if (data == c.example_data())
-                CHECK(body.at("subject") == c.example.at("subject"));
+            if (data == contract.example_data())
+                CHECK(body.at("subject") == contract.example.at("subject"));
         }
     }
 }
 
 TEST_CASE("schema and struct reject a missing required field, and the struct names it")
 {
-    for (const auto& e : known_events()) {
-        const event_contract c(e);
-        for (const auto& name : c.required_properties()) {
-            CAPTURE(e.type, name);
-            auto data = c.example_data();
+    for (const auto& event : known_events()) {
+        const event_contract contract(event);
+        for (const auto& name : contract.required_properties()) {
+            CAPTURE(event.type, name);
+            auto data = contract.example_data();
             data.erase(name);
-            CHECK(c.schema.validation_errors(data) != "");
-            const auto read = e.round_trip(data);
+            CHECK(contract.schema.validation_errors(data) != "");
+            const auto read = event.round_trip(data);
             REQUIRE_FALSE(read.has_value());
             CHECK(read.error().code == events::errc::bad_data);
             CHECK(read.error().detail == name + ": is missing");
@@ -216,32 +216,32 @@ TEST_CASE("schema and struct agree on edge-case values of every field", "[slow]"
         json::array({1}), json::array({0}), json::array({"a"}), json::array({1.5}), json::array({nullptr}),
         json::object(), json(2'147'483'648)};
     int refused = 0;
-    for (const auto& e : known_events()) {
-        const event_contract c(e);
+    for (const auto& event : known_events()) {
+        const event_contract contract(event);
         // No schema has dependencies between fields, so each field is validated alone, at a tenth of the cost.
         for (const auto& keyword :
             {"if", "allOf", "anyOf", "oneOf", "not", "dependencies", "patternProperties"})
-            CHECK_FALSE(c.schema.schema_json().contains(keyword));
-        for (const auto& name : keys_of(c.properties())) {
+            CHECK_FALSE(contract.schema.schema_json().contains(keyword));
+        for (const auto& name : keys_of(contract.properties())) {
             json alone;
-            alone["properties"][name] = c.properties().at(name);
+            alone["properties"][name] = contract.properties().at(name);
             const json_schema member(alone);
             int refused_here = 0;
             for (const auto& value : odd) {
-                CAPTURE(e.type, name, value);
-                auto data = c.example_data();
+                CAPTURE(event.type, name, value);
+                auto data = contract.example_data();
                 data[name] = value;
                 json text;
                 text[name] = value;
                 const bool schema_takes = member.validation_errors(text).empty();
-                const auto read = e.round_trip(data);
+                const auto read = event.round_trip(data);
                 CHECK(read.has_value() == schema_takes);
                 if (!read.has_value()) {
                     CHECK_THAT(read.error().detail, Catch::StartsWith(name + ": "));
                     ++refused_here;
                 }
             }
-            const bool takes_anything = !c.properties().at(name).contains("type"); // any JSON
+            const bool takes_anything = !contract.properties().at(name).contains("type"); // any JSON
             CHECK(refused_here >= (takes_anything ? 0 : 15)); // of each other member, most of it is wrong
             refused += refused_here;
         }
@@ -251,10 +251,10 @@ TEST_CASE("schema and struct agree on edge-case values of every field", "[slow]"
 
 TEST_CASE("the envelope's schema rejects what the parser rejects")
 {
-    const event_contract c(known_events().front());
+    const event_contract contract(known_events().front());
     for (const auto& name : envelope_schema().schema_json().at("required")) {
         CAPTURE(name);
-        auto body = c.example;
+        auto body = contract.example;
         body.erase(name.get<std::string>());
         CHECK(envelope_schema().validation_errors(body) != "");
         CHECK_FALSE(events::parse_envelope(body.dump()).has_value());

@@ -14,10 +14,10 @@ namespace {
 using operations =
     std::map<std::string, std::string>; // "GET /v1/guests" -> the scope that a key needs, or "none"
 
-operations declared_operations(const slices::slice& s)
+operations declared_operations(const slices::slice& slice)
 {
     operations out;
-    for (const auto& r : s.routes)
+    for (const auto& r : slice.routes)
         if (r.open_to == slices::audience::tools)
             out.emplace(r.method + " " + r.path, r.scope.empty() ? "none" : r.scope);
     return out;
@@ -40,11 +40,11 @@ operations documented_operations(const testkit::openapi& api)
 
 TEST_CASE("each service describes exactly the API of its slice.json, with the scopes")
 {
-    for (const auto& s : slices::all()) {
-        const auto file = "services/" + s.service + "/openapi.yaml";
+    for (const auto& slice : slices::all()) {
+        const auto file = "services/" + slice.service + "/openapi.yaml";
         INFO(file);
         const auto described =
             std::filesystem::exists(file) ? documented_operations(testkit::openapi(file)) : operations();
-        CHECK(described == declared_operations(s));
+        CHECK(described == declared_operations(slice));
     }
 }

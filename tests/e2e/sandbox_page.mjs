@@ -137,7 +137,7 @@ await onEachScreen(url, async (page, screen) => {
   await page.getByRole('button', { name: 'Start', exact: true }).click();
   await pendingResponse;
   const hangs = { what: 'hangs', noticed_after: 3, said: 'boomstream-grant does not answer', healed_after: 2 };
-  assert.deepEqual(await reportGameDay({ is_enabled: true, sabotages: [hangs, { what: 'memory' }] }), { is_wanted: true });
+  assert.deepEqual(await reportGameDay({ is_enabled: true, sabotages: [hangs, { what: 'memory' }] }), { is_requested: true });
   await page.locator('#sabotages').getByText('recovered after 2 s').waitFor();
   await page.screenshot({ path: `${images}/sandbox-${screen}-game-day.png`, fullPage: true, scale: 'css' });
 

@@ -27,12 +27,12 @@ void fuzz(std::string_view bytes)
     must(can_be_stored(html_to_text(text, ignored)), "HTML becomes text");
     const auto found = parse_questions(text).value.value_or(parsed_questions());
     must(can_be_stored(found.invalid_questions_text()), "what stays in the field is text");
-    for (const auto& d : found.drafts) {
-        must(d.line > 0 && can_be_stored(d.parsed.text), "a question has a line and a text");
-        for (const auto& o : d.parsed.options)
+    for (const auto& draft : found.drafts) {
+        must(draft.line > 0 && can_be_stored(draft.parsed.text), "a question has a line and a text");
+        for (const auto& o : draft.parsed.options)
             must(can_be_stored(o.text) && can_be_stored(o.tolerance), "an option is text");
-        must(!d.error.empty() || std::any_of(d.parsed.options.begin(), d.parsed.options.end(),
-                                     [](const option& o) { return o.is_correct; }),
+        must(!draft.error.empty() || std::any_of(draft.parsed.options.begin(), draft.parsed.options.end(),
+                                         [](const option& o) { return o.is_correct; }),
             "a question that is taken has a right answer");
     }
 }

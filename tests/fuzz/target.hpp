@@ -8,11 +8,11 @@
 #include <string>
 #include <string_view>
 
-inline void must(bool holds, const char* what)
+inline void must(bool condition, const char* description)
 {
-    if (holds)
+    if (condition)
         return;
-    std::fprintf(stderr, "does not hold: %s\n", what);
+    std::fprintf(stderr, "does not hold: %s\n", description);
     std::abort();
 }
 

@@ -12,12 +12,12 @@ using namespace coursegate::telegram_bot;
 void fuzz(std::string_view bytes)
 {
     try {
-        for (const auto& r : parse_updates(std::string(bytes))) {
-            const auto again = parse_update(r.json); // as from the inbox
-            must(again.id == r.parsed.id && again.chat_id == r.parsed.chat_id &&
-                     again.text == r.parsed.text && again.data == r.parsed.data,
+        for (const auto& update : parse_updates(std::string(bytes))) {
+            const auto again = parse_update(update.json); // as from the inbox
+            must(again.id == update.parsed.id && again.chat_id == update.parsed.chat_id &&
+                     again.text == update.parsed.text && again.data == update.parsed.data,
                 "what was stored reads as what came");
-            must(r.parsed.text.find('\0') == std::string::npos, "a text can be stored");
+            must(update.parsed.text.find('\0') == std::string::npos, "a text can be stored");
         }
     }
     catch (const std::invalid_argument&) {

@@ -64,8 +64,8 @@ bool may_yield_to_working_key(
 // A replaced video that is attached again belongs to its new place alone.
 bool stops_replaced_video(const step& last, const std::string& video)
 {
-    const bool attaches = last.what == action::attach_video || last.what == action::replace_video;
-    return last.what == action::stop_replaced_video || (attaches && code_of(last.video) == video);
+    const bool attaches = last.kind == action::attach_video || last.kind == action::replace_video;
+    return last.kind == action::stop_replaced_video || (attaches && code_of(last.video) == video);
 }
 
 } // namespace
@@ -86,10 +86,12 @@ void checker::check_pages(const model& school, const step& last, const std::vect
     unchecked_course_ = school.is_daemon_running ? std::nullopt : dead_course_;
     if (school.is_daemon_running)
         dead_course_ = school.dead_course;
-    const auto check_part = [&](const place& where, const video_part& part) {
-        const auto& [account, lesson, number] = where;
-        const auto name = [&] { return describe(school, get<0>(where), get<1>(where), code_of(part.video)); };
-        const auto found = by_place.find(where);
+    const auto check_part = [&](const place& location, const video_part& part) {
+        const auto& [account, lesson, number] = location;
+        const auto name = [&] {
+            return describe(school, get<0>(location), get<1>(location), code_of(part.video));
+        };
+        const auto found = by_place.find(location);
         const bool is_shown = found != by_place.end();
         const auto subscription =
             part.subscription.value_or(school.courses.at(course_of(lesson)).subscription);
@@ -98,12 +100,12 @@ void checker::check_pages(const model& school, const step& last, const std::vect
                 found->second.subscription == word_of(subscription)))
             throw failure{symptom::earned_video_missing, name()};
         // Neither a replacement nor a change of subscription or code takes anything away, however long it takes.
-        const auto before = played_before.find(where);
+        const auto before = played_before.find(location);
         if (!is_shown && before != played_before.end() && !stops_replaced_video(last, before->second) &&
             !may_yield_to_working_key(school, dead_before, account, lesson))
             throw failure{symptom::video_interrupted, name()};
-        if (is_shown && (school.is_daemon_running || played_before.contains(where)))
-            playing_[where] = found->second.video;
+        if (is_shown && (school.is_daemon_running || played_before.contains(location)))
+            playing_[location] = found->second.video;
     };
     for (account_id account = 0; account < school.accounts.size(); ++account)
         for (const auto& [lesson, facts] : school.lessons)
@@ -117,7 +119,7 @@ void checker::check_dead_key(const model& school, const step& last, const std::v
 {
     const auto before = std::exchange(shown_before_, shown);
     if (!school.dead_course || !school.is_settled() ||
-        (last.what != action::lock && last.what != action::close_course))
+        (last.kind != action::lock && last.kind != action::close_course))
         return;
     const auto is_of_working_course = [&](const shown_video& video) {
         return course_of(video.lesson) != school.dead_course;

@@ -15,7 +15,7 @@ BOOST_DEFINE_ENUM_CLASS(symptom, earned_video_missing, unearned_video_shown, vid
 // The checks throw it.
 struct failure
 {
-    symptom what{};
+    symptom kind{};
     std::string detail;
 };
 

@@ -50,8 +50,8 @@ const site::actor& administrator()
 {
     static const auto out = [] {
         site::actor by;
-        by.who = "admin-token";
-        by.why = "A reason.";
+        by.principal = "admin-token";
+        by.reason = "A reason.";
         return by;
     }();
     return out;
@@ -163,8 +163,8 @@ void gateway::perform(const step& next, const model& before, const model& after)
 {
     if (users_.size() < after.accounts.size())
         session_.transact([&](db::transaction& tx) { sign_up(tx); });
-    const bool is_linking = next.what == action::link_stepik || next.what == action::link_to_new_account;
-    if (before.stepik_owner && (is_linking || next.what == action::unlink_stepik))
+    const bool is_linking = next.kind == action::link_stepik || next.kind == action::link_to_new_account;
+    if (before.stepik_owner && (is_linking || next.kind == action::unlink_stepik))
         session_.transact([&](db::transaction& tx) { unlink_stepik(tx, users_[*before.stepik_owner]); });
     session_.transact([&](db::transaction& tx) {
         if (is_linking)
@@ -178,7 +178,7 @@ void gateway::change_course(db::transaction& tx, const step& next, const model& 
 {
     const auto& by = administrator();
     web::course_settings settings{.id = id_of(next.course)};
-    switch (next.what) {
+    switch (next.kind) {
     case action::set_rule:
         return web::put_rule(tx, by, load_course(tx, course_of(next.lesson)),
             {"lesson", id_of(next.lesson), next.rule,
@@ -204,7 +204,7 @@ void gateway::change_course(db::transaction& tx, const step& next, const model& 
     case action::pause:
     case action::resume:
         settings.state =
-            next.what == action::pause ? courses::course_state::paused : courses::course_state::connected;
+            next.kind == action::pause ? courses::course_state::paused : courses::course_state::connected;
         break;
     case action::enter_key:
         settings.id = id_of(*before.dead_course);
@@ -224,15 +224,15 @@ void gateway::change_course(db::transaction& tx, const step& next, const model& 
 void gateway::change_student(db::transaction& tx, const step& next, const model& before)
 {
     const auto& by = administrator();
-    const web::staff_member staff{site::all_rights(), by.who};
+    const web::staff_member staff{site::all_rights(), by.principal};
     const auto user = users_[before.named.at(next.account)];
     const std::vector<web::user_lesson> lesson{{user, id_of(next.lesson)}};
     const auto course_of_lesson = id_of(course_of(next.lesson));
-    switch (next.what) {
+    switch (next.kind) {
     case action::unlock:
     case action::lock:
         last_batch_ =
-            web::create_access_batch(tx, by, next.what == action::unlock, course_of_lesson, lesson).batch_id;
+            web::create_access_batch(tx, by, next.kind == action::unlock, course_of_lesson, lesson).batch_id;
         break;
     case action::reset:
         web::reset_to_rules(tx, by, course_of_lesson, lesson);

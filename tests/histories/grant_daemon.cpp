@@ -123,7 +123,7 @@ void grant_daemon::run_timers()
 {
     std::vector<base::uuid> awaited;
     for (const auto& response : late_responses_)
-        awaited.push_back(response.made.buyer_id);
+        awaited.push_back(response.call.buyer_id);
     session_.transact([&](db::transaction& tx) {
         grants::mark_due_dirty(tx);
         grants::count_video_students(tx);
@@ -194,7 +194,7 @@ bool grant_daemon::run_round(simulated_boomstream& boomstream, grants::call_prio
     }
     if (!responses.empty())
         save(responses);
-    return has_students || round.claimed.more || !round.claimed.calls.empty();
+    return has_students || round.claimed.has_more || !round.claimed.calls.empty();
 }
 
 void grant_daemon::save(const std::vector<grants::call_outcome>& responses)

@@ -31,7 +31,7 @@ std::string describe(const playback& played)
 {
     if (!played.failure)
         return "no failure after\n" + format_history(played.steps);
-    return fmt::format("{}: {}, after\n{}", word_of(played.failure->what), played.failure->detail,
+    return fmt::format("{}: {}, after\n{}", word_of(played.failure->kind), played.failure->detail,
         format_history(played.steps));
 }
 
@@ -43,7 +43,7 @@ struct search
         const auto played = school.play(random_history(seed));
         steps += std::ssize(played.steps);
         for (const auto& one : played.steps)
-            ++steps_by_action[one.what];
+            ++steps_by_action[one.kind];
         if (!played.failure)
             return;
         const auto shrunk = shrink(school, played);
@@ -102,15 +102,15 @@ TEST_CASE("a run of new histories has no failure", "[.long]")
     const std::chrono::duration<double> elapsed = clock::now() - start;
     std::cout << fmt::format("{} histories from TEST_SEED={}: {} steps, {:.1f} a second\n", seed - first_seed,
         first_seed, run.steps, static_cast<double>(run.steps) / elapsed.count());
-    for (const auto what : every<action>())
-        std::cout << fmt::format("{:6} {}\n", run.steps_by_action[what], word_of(what));
+    for (const auto kind : every<action>())
+        std::cout << fmt::format("{:6} {}\n", run.steps_by_action[kind], word_of(kind));
 
     run.require_no_failure();
     if (minutes < default_run_minutes)
         return;
     CHECK(run.steps >= min_steps);
-    for (const auto& [what, count] : run.steps_by_action) {
-        INFO(word_of(what));
+    for (const auto& [kind, count] : run.steps_by_action) {
+        INFO(word_of(kind));
         CHECK(count >= min_steps_of_each_action);
     }
 }

@@ -76,7 +76,7 @@ struct account_facts
 // A manual decision about one lesson.
 struct request
 {
-    action what{}; // unlock, lock or reset
+    action kind{}; // unlock, lock or reset
     account_id account = 0;
     lesson_name lesson{};
     moment made_at{};
@@ -127,7 +127,7 @@ struct model
 
     bool is_settled() const { return is_daemon_running && !boomstream_outage; }
     bool is_settled(course_name course) const { return is_settled() && dead_course != course; }
-    bool has_come(const std::optional<moment>& time) const { return time && *time <= now; }
+    bool has_passed(const std::optional<moment>& time) const { return time && *time <= now; }
     // The request that Undo would cancel now.
     std::optional<request_id> undoable_request() const;
     // Whether the course is closed for the account, or has ended and the account's own date does not outlast it.

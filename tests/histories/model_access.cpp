@@ -8,12 +8,12 @@ namespace {
 
 using unlock_list = std::vector<unlock>;
 
-// Judges one account. Where the documents allow both outcomes, `is_generous` chooses the one that unlocks.
-struct judge
+// Judges one account. Where the documents allow both outcomes, `is_optimistic` chooses the one that unlocks.
+struct access_oracle
 {
     const model& school;
     account_id account;
-    bool is_generous;
+    bool is_optimistic;
 
     // "When videos unlock" in the guide. A student who has left gets nothing new from a rule (14).
     unlock_list met_rules(lesson_name lesson) const
@@ -25,7 +25,7 @@ struct judge
             return is_met && has_stepik_id && course.joined_at ? unlock_list{{account, lesson, true}}
                                                                : unlock_list{};
         };
-        if ((facts.date && !school.has_come(facts.date)) || (has_stepik_id && course.has_left))
+        if ((facts.date && !school.has_passed(facts.date)) || (has_stepik_id && course.has_left))
             return {};
         switch (facts.rule) {
         case rule_kind::always:
@@ -35,7 +35,7 @@ struct judge
         case rule_kind::on_pass:
             return on_stepik(facts.is_passed);
         case rule_kind::after_days:
-            return on_stepik(course.joined_at && school.has_come(*course.joined_at + std::chrono::days(1)));
+            return on_stepik(course.joined_at && school.has_passed(*course.joined_at + std::chrono::days(1)));
         case rule_kind::with_previous:
             return lesson == lesson_name::A1 || lesson == lesson_name::B1 ? on_stepik(true)
                                                                           : follow_previous(lesson);
@@ -53,7 +53,7 @@ struct judge
             return {};
         auto out = met_rules(previous);
         std::ranges::copy_if(reasons(previous), std::back_inserter(out), [&](const unlock& reason) {
-            return !reason.bought_as && (is_generous || is_sure_to_count(reason));
+            return !reason.bought_as && (is_optimistic || certainly_counts(reason));
         });
         for (auto& reason : out) {
             reason.lesson = lesson;
@@ -64,7 +64,7 @@ struct judge
     }
 
     // The documents do not say whether a lesson leads on that is also bought, or is unlocked manually without a video.
-    bool is_sure_to_count(const unlock& reason) const
+    bool certainly_counts(const unlock& reason) const
     {
         return purchases_of(reason.lesson).empty() &&
                !(reason.granted_by && school.lessons.at(reason.lesson).parts.empty());
@@ -86,7 +86,7 @@ struct judge
             out.push_back(
                 {.account = account, .lesson = lesson, .bought_as = lesson, .was_bought_at_once = true});
         const auto decision = manual_decision(lesson);
-        if (decision && school.requests[*decision].what == action::unlock)
+        if (decision && school.requests[*decision].kind == action::unlock)
             out.push_back({.account = account, .lesson = lesson, .granted_by = decision});
         return out;
     }
@@ -98,7 +98,8 @@ struct judge
         unlock_list out;
         std::ranges::copy_if(school.unlocks, std::back_inserter(out), [&](const unlock& reason) {
             return reason.account == account && reason.lesson == lesson && !reason.has_left_account &&
-                   (reason.is_certain || is_generous) && std::ranges::all_of(reason.cleared_by, is_undone) &&
+                   (reason.is_certain || is_optimistic) &&
+                   std::ranges::all_of(reason.cleared_by, is_undone) &&
                    !(reason.granted_by && is_undone(*reason.granted_by)) && !has_ended(reason);
         });
         return out;
@@ -125,14 +126,14 @@ struct judge
         if (school.accounts[account].is_deleted || is_locked(lesson) || school.is_shut_out(account, course))
             return false;
         const bool is_doubtful = school.accounts[account].doubtful_courses.contains(course);
-        if (is_doubtful && !is_generous)
+        if (is_doubtful && !is_optimistic)
             return false;
         const auto all = reasons(lesson);
         // A student's own end date ends manual grants, but never what was bought (14).
         const bool is_bought =
             !purchases_of(lesson).empty() ||
             std::ranges::any_of(all, [](const unlock& reason) { return !!reason.bought_as; });
-        if (ends.contains(course) && school.has_come(ends.at(course)) && !is_bought && !is_doubtful)
+        if (ends.contains(course) && school.has_passed(ends.at(course)) && !is_bought && !is_doubtful)
             return false;
         return !all.empty() && !(school.courses.at(course).is_paused && is_new(lesson));
     }
@@ -140,7 +141,7 @@ struct judge
     // A pause holds back new lessons (114). The documents do not say whether one is new that the account has lost.
     bool is_new(lesson_name lesson) const
     {
-        if (!is_generous)
+        if (!is_optimistic)
             return recorded_reasons(lesson).empty();
         return std::ranges::none_of(school.unlocks,
             [&](const unlock& reason) { return reason.account == account && reason.lesson == lesson; });
@@ -148,7 +149,7 @@ struct judge
 
     bool is_void(request_id id) const
     {
-        return school.requests[id].is_undone || (is_generous && !school.requests[id].is_certain);
+        return school.requests[id].is_undone || (is_optimistic && !school.requests[id].is_certain);
     }
 
     // The later request wins.
@@ -164,7 +165,7 @@ struct judge
     bool is_locked(lesson_name lesson) const
     {
         const auto decision = manual_decision(lesson);
-        return decision && school.requests[*decision].what == action::lock;
+        return decision && school.requests[*decision].kind == action::lock;
     }
 
     std::vector<purchase> purchases_of(lesson_name lesson) const
@@ -172,7 +173,7 @@ struct judge
         auto out = school.accounts[account].purchases;
         std::erase_if(out, [&](const purchase& bought) {
             return bought.course != course_of(lesson) || bought.lesson.value_or(lesson) != lesson ||
-                   school.has_come(bought.end);
+                   school.has_passed(bought.end);
         });
         return out;
     }
@@ -182,12 +183,12 @@ struct judge
 // counts that has failed, or that waits for another.
 void record_lesson(model& school, account_id account, lesson_name lesson)
 {
-    for (const bool is_generous : {false, true}) {
-        const judge decides{school, account, is_generous};
-        if (!decides.may_watch(lesson))
+    for (const bool is_optimistic : {false, true}) {
+        const access_oracle oracle{school, account, is_optimistic};
+        if (!oracle.may_watch(lesson))
             continue;
-        for (auto reason : decides.new_reasons(lesson)) {
-            reason.is_certain = !is_generous && school.is_settled(course_of(lesson));
+        for (auto reason : oracle.new_reasons(lesson)) {
+            reason.is_certain = !is_optimistic && school.is_settled(course_of(lesson));
             if (std::ranges::count(school.unlocks, reason) == 0)
                 school.unlocks.push_back(reason);
         }
@@ -206,18 +207,18 @@ void record_unlocks(model& school)
 
 expectation model::expect(account_id account, lesson_name lesson) const
 {
-    if (judge{*this, account, false}.may_watch(lesson))
+    if (access_oracle{*this, account, false}.may_watch(lesson))
         return expectation::plays;
-    return judge{*this, account, true}.may_watch(lesson) ? expectation::either : expectation::locked;
+    return access_oracle{*this, account, true}.may_watch(lesson) ? expectation::either : expectation::locked;
 }
 
 bool model::is_shut_out(account_id account, course_name course) const
 {
     const auto& ends = accounts[account].ends;
-    const bool is_extended = (ends.contains(course) && !has_come(ends.at(course))) ||
+    const bool is_extended = (ends.contains(course) && !has_passed(ends.at(course))) ||
                              accounts[account].doubtful_courses.contains(course);
     return accounts[account].closed_courses.contains(course) ||
-           (has_come(courses.at(course).end) && !is_extended);
+           (has_passed(courses.at(course).end) && !is_extended);
 }
 
 } // namespace coursegate::histories

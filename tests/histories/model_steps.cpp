@@ -118,18 +118,18 @@ bool move_video(model& school, lesson_name from, lesson_name to)
 
 // --- Decisions of the staff ---
 
-void add_request(model& school, action what, account_id account, lesson_name lesson)
+void add_request(model& school, action kind, account_id account, lesson_name lesson)
 {
     for (auto& reason : school.unlocks)
-        if (what != action::unlock && reason.account == account && reason.lesson == lesson)
+        if (kind != action::unlock && reason.account == account && reason.lesson == lesson)
             reason.cleared_by.insert(school.requests.size());
-    school.requests.push_back({what, account, lesson, school.now});
+    school.requests.push_back({kind, account, lesson, school.now});
 }
 
 bool decide_manually(model& school, const step& next)
 {
     school.last_request = school.requests.size();
-    add_request(school, next.what, school.named[next.account], next.lesson);
+    add_request(school, next.kind, school.named[next.account], next.lesson);
     return true;
 }
 
@@ -138,7 +138,7 @@ bool is_student_of(const model& school, account_id account, course_name course)
 {
     return (school.stepik_owner == account && school.courses.at(course).is_enrolled()) ||
            std::ranges::any_of(school.accounts[account].purchases, [&](const purchase& bought) {
-               return bought.course == course && !school.has_come(bought.end);
+               return bought.course == course && !school.has_passed(bought.end);
            });
 }
 
@@ -164,17 +164,17 @@ account_id sign_up(model& school, account_name name)
 
 // Closures and end dates follow the person, but an account's own date stays. An extension is no restriction, and stays
 // where it is (decision 14).
-void inherit_restrictions(const model& school, account_facts& heir, const account_facts& former)
+void inherit_restrictions(const model& school, account_facts& new_owner, const account_facts& former)
 {
-    heir.closed_courses.insert(former.closed_courses.begin(), former.closed_courses.end());
+    new_owner.closed_courses.insert(former.closed_courses.begin(), former.closed_courses.end());
     for (const auto& [course, end] : former.ends)
         if (end < school.courses.at(course).end.value_or(moment::max()))
-            heir.ends.emplace(course, end);
-    heir.doubtful_courses.insert(former.doubtful_courses.begin(), former.doubtful_courses.end());
+            new_owner.ends.emplace(course, end);
+    new_owner.doubtful_courses.insert(former.doubtful_courses.begin(), former.doubtful_courses.end());
 }
 
 // The documents do not say whether those of an account count that had the Stepik ID before its last owner.
-void doubt_restrictions(account_facts& heir, const account_facts& earlier, const account_facts& former)
+void doubt_restrictions(account_facts& new_owner, const account_facts& earlier, const account_facts& former)
 {
     const auto end_in = [](const account_facts& account, course_name course) {
         return account.ends.contains(course) ? std::optional(account.ends.at(course)) : std::nullopt;
@@ -182,14 +182,14 @@ void doubt_restrictions(account_facts& heir, const account_facts& earlier, const
     for (const auto course : every<course_name>())
         if ((earlier.closed_courses.contains(course) && !former.closed_courses.contains(course)) ||
             (earlier.ends.contains(course) && end_in(earlier, course) != end_in(former, course)))
-            heir.doubtful_courses.insert(course);
+            new_owner.doubtful_courses.insert(course);
 }
 
 // The documents do not say whether a lock or a reset of one account clears what another had then, once the two meet.
 void doubt_if_decided(const model& school, unlock& reason, account_id other)
 {
     for (const auto& decision : school.requests)
-        if (decision.account == other && decision.what != action::unlock &&
+        if (decision.account == other && decision.kind != action::unlock &&
             (decision.lesson == reason.lesson || reason.moved_from.contains(decision.lesson)))
             reason.is_certain = false;
 }
@@ -204,8 +204,8 @@ bool has_unlifted_lock(const model& school, account_id account, lesson_name less
             !school.accounts[decision.account].had_stepik_id)
             continue;
         if (decision.account == account)
-            is_locked = decision.what == action::lock;
-        else if (decision.what != action::lock &&
+            is_locked = decision.kind == action::lock;
+        else if (decision.kind != action::lock &&
                  id >= school.accounts[account].first_request_after_stepik_id)
             is_locked = false;
     }
@@ -214,9 +214,9 @@ bool has_unlifted_lock(const model& school, account_id account, lesson_name less
 
 // A lock of the last owner follows the Stepik ID, and one that staff have lifted does not return. The documents do not
 // say what happens if the last decision is about another of the student's accounts.
-void inherit_lock(model& school, account_id heir, account_id former, lesson_name lesson)
+void inherit_lock(model& school, account_id new_owner, account_id former, lesson_name lesson)
 {
-    std::optional<request> last, last_of_heir;
+    std::optional<request> last, last_of_new_owner;
     bool may_be_locked = false;
     for (const auto& decision : school.requests)
         if (decision.lesson == lesson && !decision.is_undone &&
@@ -224,46 +224,46 @@ void inherit_lock(model& school, account_id heir, account_id former, lesson_name
         {
             last = decision;
             may_be_locked |= has_unlifted_lock(school, decision.account, lesson);
-            if (decision.account == heir && decision.is_certain)
-                last_of_heir = decision;
+            if (decision.account == new_owner && decision.is_certain)
+                last_of_new_owner = decision;
         }
     // An account keeps its own manual decisions (decision 14).
-    if (!may_be_locked || (last_of_heir && last_of_heir->what != action::reset))
+    if (!may_be_locked || (last_of_new_owner && last_of_new_owner->kind != action::reset))
         return;
-    add_request(school, action::lock, heir, lesson);
+    add_request(school, action::lock, new_owner, lesson);
     school.requests.back().is_certain =
-        last->what == action::lock && last->account == former && last->is_certain;
+        last->kind == action::lock && last->account == former && last->is_certain;
 }
 
 // The earned videos move to the account that proves the Stepik ID, and it inherits the locks. Purchases and manual
 // unlocks stay where they are (decision 111).
-bool link_stepik(model& school, account_id heir)
+bool link_stepik(model& school, account_id new_owner)
 {
-    if (!assign(school.stepik_owner, heir))
+    if (!assign(school.stepik_owner, new_owner))
         return false;
-    const auto former = std::exchange(school.last_stepik_owner, heir);
-    if (former == heir)
+    const auto former = std::exchange(school.last_stepik_owner, new_owner);
+    if (former == new_owner)
         return true;
-    school.accounts[heir].had_stepik_id = true;
+    school.accounts[new_owner].had_stepik_id = true;
     school.accounts[former].first_request_after_stepik_id = school.requests.size();
     std::vector<unlock> moved;
     for (auto& reason : school.unlocks)
         if (reason.follows_stepik_id && reason.account == former && !reason.has_left_account) {
             auto& inherited = moved.emplace_back(reason);
-            inherited.account = heir;
+            inherited.account = new_owner;
             inherited.is_inherited = true;
-            doubt_if_decided(school, inherited, heir);
+            doubt_if_decided(school, inherited, new_owner);
             // The documents do not say who keeps what needed both the Stepik ID and a purchase.
             reason.has_left_account = !reason.bought_as;
             reason.is_certain = false;
         }
     std::ranges::copy(moved, std::back_inserter(school.unlocks));
     for (const auto lesson : every<lesson_name>())
-        inherit_lock(school, heir, former, lesson);
+        inherit_lock(school, new_owner, former, lesson);
     for (account_id earlier = 0; earlier < school.accounts.size(); ++earlier)
-        if (earlier != heir && school.accounts[earlier].had_stepik_id)
-            doubt_restrictions(school.accounts[heir], school.accounts[earlier], school.accounts[former]);
-    inherit_restrictions(school, school.accounts[heir], school.accounts[former]);
+        if (earlier != new_owner && school.accounts[earlier].had_stepik_id)
+            doubt_restrictions(school.accounts[new_owner], school.accounts[earlier], school.accounts[former]);
+    inherit_restrictions(school, school.accounts[new_owner], school.accounts[former]);
     return true;
 }
 
@@ -326,7 +326,7 @@ bool change_facts(model& school, const step& next)
     auto& course = school.courses[next.course];
     auto& lesson = school.lessons[next.lesson];
     auto* const part = lesson.parts.empty() ? nullptr : &lesson.parts.begin()->second;
-    switch (next.what) {
+    switch (next.kind) {
     case action::enrol:
         return enrol(school, next.course);
     case action::leave:
@@ -350,7 +350,7 @@ bool change_facts(model& school, const step& next)
         return assign(course.end, moment_of(school, next.date));
     case action::pause:
     case action::resume:
-        return assign(course.is_paused, next.what == action::pause);
+        return assign(course.is_paused, next.kind == action::pause);
 
     case action::attach_video:
         return attach_video(school, next);
@@ -405,7 +405,7 @@ bool change_facts(model& school, const step& next)
         return true;
     case action::stop_daemon:
     case action::start_daemon:
-        return assign(school.is_daemon_running, next.what == action::start_daemon);
+        return assign(school.is_daemon_running, next.kind == action::start_daemon);
     case action::break_boomstream:
         school.boomstream_outage = outage{next.failure, next.calls};
         school.may_have_failed_calls = true;
@@ -468,7 +468,7 @@ std::optional<request_id> model::undoable_request() const
     if (!last_request)
         return std::nullopt;
     const auto& last = requests[*last_request];
-    const bool is_undoable = last.what != action::reset && !last.is_undone && now < last.made_at + 1h;
+    const bool is_undoable = last.kind != action::reset && !last.is_undone && now < last.made_at + 1h;
     return is_undoable ? last_request : std::nullopt;
 }
 

@@ -74,7 +74,7 @@ void player::perform(const step& next, progress& state)
              perform_in_shop(database_, site_, next, before)})
         for (const auto& event : events)
             daemon_.enqueue(event);
-    if (next.what == action::stop_daemon)
+    if (next.kind == action::stop_daemon)
         daemon_.crash();
     auto elapsed = state.school.now - before.now;
     if (before.may_have_failed_calls && state.school.is_settled()) {

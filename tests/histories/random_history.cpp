@@ -28,11 +28,11 @@ public:
     template <class Enum>
     void draw(Enum& value)
     {
-        auto& urn = urns_[base::enumerators<Enum>.data()];
-        while (urn.empty())
+        auto& pool = pools_[base::enumerators<Enum>.data()];
+        while (pool.empty())
             for (const auto candidate : every<Enum>())
-                urn.insert(urn.end(), weight_of(candidate), static_cast<int>(candidate));
-        value = static_cast<Enum>(urn[engine_() % urn.size()]);
+                pool.insert(pool.end(), weight_of(candidate), static_cast<int>(candidate));
+        value = static_cast<Enum>(pool[engine_() % pool.size()]);
     }
 
 private:
@@ -46,9 +46,9 @@ private:
     std::size_t weight_of(account_name /*argument*/) { return pick({1, 1, 3}); }
 
     // Little happens to a student who has earned nothing.
-    std::size_t weight_of(action what)
+    std::size_t weight_of(action kind)
     {
-        switch (what) {
+        switch (kind) {
         case action::solve:
             return pick({1, 3, 6});
         case action::undo:
@@ -74,7 +74,7 @@ private:
     }
 
     std::mt19937_64 engine_;
-    std::map<const void*, std::vector<int>> urns_; // by enum
+    std::map<const void*, std::vector<int>> pools_; // by enum
 };
 
 } // namespace
@@ -93,7 +93,7 @@ history random_history(std::uint64_t seed)
         append(openings[seed % seeds_per_cycle]);
     for (int attempt = 0; attempt < max_attempts && out.size() < history_length; ++attempt) {
         step next;
-        random.draw(next.what);
+        random.draw(next.kind);
         // Otherwise an action that few arguments suit would be rare.
         for (int draws = 0; draws < max_argument_draws; ++draws) {
             visit_arguments(next, [&](auto&... arguments) { (random.draw(arguments), ...); });

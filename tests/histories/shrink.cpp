@@ -13,7 +13,7 @@ playback shrink(player& school, playback failed)
         if (!tried.insert(format_history(steps)).second)
             return false;
         auto played = school.play(steps);
-        if (!played.failure || played.failure->what != failed.failure->what ||
+        if (!played.failure || played.failure->kind != failed.failure->kind ||
             played.steps.size() >= failed.steps.size())
             return false;
         failed = std::move(played);
@@ -21,10 +21,10 @@ playback shrink(player& school, playback failed)
     };
 
     // A history has few kinds of action, so leaving out a whole kind is the quickest start.
-    for (const auto what : every<action>())
+    for (const auto kind : every<action>())
         if (auto candidate = failed.steps;
-            what != candidate.back().what &&
-            std::erase_if(candidate, [&](const step& one) { return one.what == what; }) > 0)
+            kind != candidate.back().kind &&
+            std::erase_if(candidate, [&](const step& entry) { return entry.kind == kind; }) > 0)
             keep_if_failing(candidate);
 
     // Two steps may cancel each other, so that neither can go alone.

@@ -57,8 +57,8 @@ boomstream_grant::call_outcome simulated_boomstream::respond_to(call sent)
         out.error = call_error{boomstream::outcome::unknown, "Bad Gateway", {}};
     if (!out.error && sent.kind != call_kind::revoke)
         out.ends_at = sent.request.ends_at;
-    out.made = std::move(sent);
-    out.made.slot = {};
+    out.call = std::move(sent);
+    out.call.slot = {};
     return out;
 }
 

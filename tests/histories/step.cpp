@@ -38,9 +38,9 @@ std::optional<std::chrono::minutes> distance_to(date_name date)
 std::string format_history(const history& steps)
 {
     std::string out;
-    for (const auto& one : steps) {
-        out += word_of(one.what);
-        visit_arguments(one, [&](auto... arguments) { ((out += ' ' + word_of(arguments)), ...); });
+    for (const auto& current : steps) {
+        out += word_of(current.kind);
+        visit_arguments(current, [&](auto... arguments) { ((out += ' ' + word_of(arguments)), ...); });
         out += '\n';
     }
     return out;
@@ -53,9 +53,9 @@ history parse_history(const std::string& text)
     std::istringstream words(spaced);
     history out;
     while (!(words >> std::ws).eof()) {
-        auto& one = out.emplace_back();
-        read_word(words, one.what);
-        visit_arguments(one, [&](auto&... arguments) { (read_word(words, arguments), ...); });
+        auto& current = out.emplace_back();
+        read_word(words, current.kind);
+        visit_arguments(current, [&](auto&... arguments) { (read_word(words, arguments), ...); });
     }
     return out;
 }

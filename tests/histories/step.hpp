@@ -48,7 +48,7 @@ BOOST_DEFINE_ENUM_CLASS(same_email_rule, replaced, kept)
 // An action uses only the members that visit_arguments() names.
 struct step
 {
-    action what{};
+    action kind{};
     account_name account{};
     course_name course{};
     lesson_name lesson{};
@@ -68,61 +68,61 @@ struct step
 using history = std::vector<step>;
 
 // Calls `visit` once, with the action's arguments in the order in which they are written.
-void visit_arguments(auto& one, auto visit)
+void visit_arguments(auto& current, auto visit)
 {
     using enum action;
-    switch (one.what) {
+    switch (current.kind) {
     case enrol:
     case leave:
     case reserve:
     case pause:
     case resume:
     case rotate_key:
-        return visit(one.course);
+        return visit(current.course);
     case solve:
     case stop_replaced_video:
     case remove_video:
-        return visit(one.lesson);
+        return visit(current.lesson);
     case buy_course:
-        return visit(one.account, one.course, one.terms);
+        return visit(current.account, current.course, current.terms);
     case buy_lesson:
-        return visit(one.account, one.lesson, one.terms);
+        return visit(current.account, current.lesson, current.terms);
     case refund:
     case rotate_code:
     case link_stepik:
     case merge_into:
     case erase:
-        return visit(one.account);
+        return visit(current.account);
     case set_rule:
-        return visit(one.lesson, one.rule);
+        return visit(current.lesson, current.rule);
     case set_date:
-        return visit(one.lesson, one.date);
+        return visit(current.lesson, current.date);
     case end_course:
-        return visit(one.course, one.date);
+        return visit(current.course, current.date);
     case attach_video:
     case replace_video:
-        return visit(one.lesson, one.video);
+        return visit(current.lesson, current.video);
     case move_video:
-        return visit(one.lesson, one.target);
+        return visit(current.lesson, current.target);
     case set_subscription:
-        return visit(one.course, one.subscription);
+        return visit(current.course, current.subscription);
     case set_video_subscription:
-        return visit(one.lesson, one.subscription);
+        return visit(current.lesson, current.subscription);
     case change_subscription_type:
-        return visit(one.subscription);
+        return visit(current.subscription);
     case unlock:
     case lock:
     case reset:
-        return visit(one.account, one.lesson);
+        return visit(current.account, current.lesson);
     case close_course:
     case reopen_course:
-        return visit(one.account, one.course);
+        return visit(current.account, current.course);
     case end_access:
-        return visit(one.account, one.course, one.date);
+        return visit(current.account, current.course, current.date);
     case break_boomstream:
-        return visit(one.failure, one.calls);
+        return visit(current.failure, current.calls);
     case treat_same_email:
-        return visit(one.same_email);
+        return visit(current.same_email);
     case undo:
     case unlink_stepik:
     case link_to_new_account:

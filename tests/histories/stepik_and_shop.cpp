@@ -87,21 +87,21 @@ std::vector<events::envelope> perform_on_stepik(
     school_database& database, const step& next, const model& before)
 {
     std::vector<events::envelope> out;
-    const auto course = next.what == action::solve ? course_of(next.lesson) : next.course;
-    if ((next.what == action::enrol || next.what == action::solve) &&
+    const auto course = next.kind == action::solve ? course_of(next.lesson) : next.course;
+    if ((next.kind == action::enrol || next.kind == action::solve) &&
         !before.courses.at(course).is_enrolled())
     {
         execute(database, upsert_enrollment, id_of(course), stepik_user_id);
         out.push_back(stepik_event<events::student_enrolled>(course));
     }
-    if (next.what == action::solve) {
+    if (next.kind == action::solve) {
         execute(database, insert_pass, id_of(course), stepik_user_id, id_of(next.lesson));
         events::lesson_passed pass;
         pass.lesson_id = id_of(next.lesson);
         pass.latest_passed_at = pass.seen_at = base::now();
         out.push_back(stepik_event(course, pass));
     }
-    if (next.what == action::leave) {
+    if (next.kind == action::leave) {
         execute(database, end_enrollment, id_of(course));
         out.push_back(stepik_event<events::student_left>(course));
     }
@@ -118,7 +118,7 @@ std::vector<events::envelope> perform_in_shop(
             next.terms == purchase_terms::by_rules, next.terms == purchase_terms::for_a_day);
         return entitlement_event(user, course);
     };
-    switch (next.what) {
+    switch (next.kind) {
     case action::buy_course:
         return {buy(next.course, std::nullopt)};
     case action::buy_lesson:

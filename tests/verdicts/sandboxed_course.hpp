@@ -102,12 +102,12 @@ public:
         });
     }
 
-    async::task<void> pass_time_until(std::string what, std::function<bool()> done)
+    async::task<void> pass_time_until(std::string description, std::function<bool()> condition)
     {
         const auto limit = std::chrono::steady_clock::now() + 60s;
-        while (!done()) {
+        while (!condition()) {
             if (std::chrono::steady_clock::now() > limit)
-                FAIL("waited for: " << what << "\ngrants: " << dump_table("grants")
+                FAIL("waited for: " << description << "\ngrants: " << dump_table("grants")
                                     << "\nbuyers: " << dump_table("buyers where state <> 'gone'"));
             co_await skip_waits();
             co_await async::sleep_for(settings.poll);
@@ -139,7 +139,7 @@ public:
             video_codes out;
             const auto view = courses::read_student_snapshot(tx, user);
             for_each_lesson(view, view.courses.at(0), [&](const courses::visible_lesson& lesson) {
-                if (lesson.seen != courses::display_state::open)
+                if (lesson.state != courses::display_state::open)
                     return;
                 for (const auto& part : lesson.trail.media) {
                     auto& code = out[part.boom_media];
@@ -189,11 +189,11 @@ private:
     {
         const auto method = request.path_parameters.at("item");
         ++calls[method];
-        const auto how = inject(method);
+        const auto injected = inject(method);
         sandbox::response_info notes;
-        if (how == injected_fault::nothing)
+        if (injected == injected_fault::nothing)
             co_return api_.handle_request(request, notes);
-        if (how == injected_fault::lost_response)
+        if (injected == injected_fault::lost_response)
             api_.handle_request(request, notes);
         const auto body = nlohmann::json::parse(request.body);
         const auto hmac = hmac_of_code(keys, base::secret(body.value("hash", "")));

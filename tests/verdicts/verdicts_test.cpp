@@ -53,13 +53,13 @@ public:
     {
         course_.id = 7;
         course_.state = courses::course_state::connected;
-        who_.user_id = base::new_uuid();
+        trail_student_.user_id = base::new_uuid();
         for (std::int64_t id = 1; id <= lessons; ++id) {
-            courses::lesson l;
-            l.id = id;
-            l.module_id = id <= 2 ? 10 : 20;
-            l.gradable_steps = *rc::gen::inRange(0, 3);
-            structure_.push_back(l);
+            courses::lesson lesson;
+            lesson.id = id;
+            lesson.module_id = id <= 2 ? 10 : 20;
+            lesson.gradable_steps = *rc::gen::inRange(0, 3);
+            structure_.push_back(lesson);
             if (*rc::gen::inRange(0, 4) != 0)
                 put_video(id);
         }
@@ -69,13 +69,13 @@ public:
     {
         now_ += std::chrono::seconds(1);
         const auto id = *rc::gen::inRange<std::int64_t>(1, lessons + 1);
-        auto& l = structure_[static_cast<std::size_t>(id - 1)];
+        auto& lesson = structure_[static_cast<std::size_t>(id - 1)];
         switch (*rc::gen::inRange(0, 32)) {
         case 0:
-            who_.stepik_user_id = 900;
+            trail_student_.stepik_user_id = 900;
             break;
         case 1:
-            who_.has_code = true;
+            trail_student_.has_code = true;
             break;
         case 2:
         case 3:
@@ -100,7 +100,7 @@ public:
                 {courses::course_state::connected, courses::course_state::paused});
             break;
         case 11:
-            l.is_removed = !l.is_removed;
+            lesson.is_removed = !lesson.is_removed;
             break;
         case 12:
             add_manual_request(id);
@@ -111,7 +111,7 @@ public:
             break;
         case 14:
             if (done_.enrolled)
-                done_.enrolled->teaches = !done_.enrolled->teaches;
+                done_.enrolled->is_teacher = !done_.enrolled->is_teacher;
             break;
         case 15:
         case 16:
@@ -144,7 +144,7 @@ public:
             break;
         case 28:
         case 29:
-            l.own_date = random_expiry();
+            lesson.own_date = random_expiry();
             break;
         default:
             change_rules_randomly(id);
@@ -169,10 +169,10 @@ public:
                     open_there.insert(id);
         RC_ASSERT(shown_as_unlocked() == open_there);
         // Boomstream expires access itself, on the date shown to the student.
-        visible_lessons_matching([&](const courses::visible_lesson& l) {
-            if (l.seen == courses::display_state::open)
-                RC_ASSERT(boomstream_.buyers.at(*subscription_of(l.trail, l.trail.media.at(0))) ==
-                          l.trail.course.access_until.value_or(boomstream_grant::no_expiry_date()));
+        visible_lessons_matching([&](const courses::visible_lesson& lesson) {
+            if (lesson.state == courses::display_state::open)
+                RC_ASSERT(boomstream_.buyers.at(*subscription_of(lesson.trail, lesson.trail.media.at(0))) ==
+                          lesson.trail.course.access_until.value_or(boomstream_grant::no_expiry_date()));
             return false;
         });
     }
@@ -189,16 +189,18 @@ private:
     void check_student_expiry() const
     {
         const auto terms = unlock_conditions_of(structure_, rules_, media_);
-        auto who = student_status_of(who_, student_course_state());
+        auto who = student_status_of(trail_student_, student_course_state());
         const auto with_end = evaluate_access(course_, terms, who, now_);
         who.own_end.reset();
         auto endless = course_;
         endless.access_until.reset();
         const auto without = evaluate_access(endless, terms, who, now_);
         for (std::size_t i = 0; i < terms.size(); ++i) {
-            const bool is_covered = std::ranges::any_of(who.entitlements, [&](const courses::entitlement& e) {
-                return e.is_active_at(now_) && (e.lesson_id == 0 || e.lesson_id == terms[i].lesson_id);
-            });
+            const bool is_covered =
+                std::ranges::any_of(who.entitlements, [&](const courses::entitlement& entitlement) {
+                    return entitlement.is_active_at(now_) &&
+                           (entitlement.lesson_id == 0 || entitlement.lesson_id == terms[i].lesson_id);
+                });
             const bool closes = done_.own_end
                                     ? *done_.own_end <= now_ && (!is_covered || course_.has_ended(now_))
                                     : course_.has_ended(now_);
@@ -212,7 +214,7 @@ private:
     void check_purchased_access() const
     {
         const auto terms = unlock_conditions_of(structure_, rules_, media_);
-        auto buyer = student_status_of(who_, student_course_state());
+        auto buyer = student_status_of(trail_student_, student_course_state());
         buyer.has_code = true;
         buyer.own_end.reset(); // check_student_expiry() has that
         const auto bought = evaluate_access(course_, terms, buyer, now_);
@@ -224,20 +226,22 @@ private:
         const auto unbought = evaluate_access(course_, terms, without_purchase, now_);
         for (std::size_t i = 0; i < terms.size(); ++i) {
             const auto has = [&](bool follows_unlock_rules) {
-                return std::ranges::any_of(buyer.entitlements, [&](const courses::entitlement& e) {
-                    return e.follows_unlock_rules == follows_unlock_rules && e.is_active_at(now_) &&
-                           (e.lesson_id == 0 || e.lesson_id == terms[i].lesson_id);
+                return std::ranges::any_of(buyer.entitlements, [&](const courses::entitlement& entitlement) {
+                    return entitlement.follows_unlock_rules == follows_unlock_rules &&
+                           entitlement.is_active_at(now_) &&
+                           (entitlement.lesson_id == 0 || entitlement.lesson_id == terms[i].lesson_id);
                 });
             };
-            const auto& there = buyer.lessons[i];
-            if (terms[i].is_removed || there.manual == courses::manual_override::locked ||
+            const auto& lesson_facts = buyer.lessons[i];
+            if (terms[i].is_removed || lesson_facts.manual == courses::manual_override::locked ||
                 course_.has_ended(now_))
                 continue;
             if (has(false))
                 RC_ASSERT(bought[i].basis.has_value());
             else if (has(true) && by_rules[i].basis == courses::reason::passed)
                 RC_ASSERT(bought[i].basis.has_value());
-            else if (!has(true) && std::ranges::all_of(there.unlocks, &courses::unlock::is_permanent) &&
+            else if (!has(true) &&
+                     std::ranges::all_of(lesson_facts.unlocks, &courses::unlock::is_permanent) &&
                      bought[i].basis)
                 RC_ASSERT(unbought[i].basis.has_value());
         }
@@ -247,21 +251,21 @@ private:
     {
         if (settings_.media.contains(id))
             return;
-        courses::media_part m;
-        m.lesson_id = id;
-        m.boom_media = "MEDIA00" + std::to_string(id);
-        m.subscription_code = subscription_of_lesson(id);
-        media_.push_back(m);
-        settings_.media[id].push_back(m);
+        courses::media_part part;
+        part.lesson_id = id;
+        part.boom_media = "MEDIA00" + std::to_string(id);
+        part.subscription_code = subscription_of_lesson(id);
+        media_.push_back(part);
+        settings_.media[id].push_back(part);
     }
 
     void move_to_single(std::int64_t id)
     {
-        for (auto& m : media_)
-            if (m.lesson_id == id) {
-                m.subscription_code = single_subscription_code(id);
-                settings_.types[*m.subscription_code] = boomstream_grant::subscription_type::single;
-                settings_.media[id] = {m};
+        for (auto& part : media_)
+            if (part.lesson_id == id) {
+                part.subscription_code = single_subscription_code(id);
+                settings_.types[*part.subscription_code] = boomstream_grant::subscription_type::single;
+                settings_.media[id] = {part};
             }
     }
 
@@ -278,48 +282,48 @@ private:
     // forever or for some days.
     void simulate_purchase(std::int64_t id)
     {
-        courses::entitlement e;
-        e.lesson_id = *rc::gen::inRange(0, 3) == 0 ? 0 : id;
-        e.since = now_ + day * *rc::gen::inRange(0, 2);
+        courses::entitlement entitlement;
+        entitlement.lesson_id = *rc::gen::inRange(0, 3) == 0 ? 0 : id;
+        entitlement.since = now_ + day * *rc::gen::inRange(0, 2);
         if (*rc::gen::arbitrary<bool>())
-            e.until = e.since + day * *rc::gen::inRange(1, 4);
-        e.slice = pick_random<std::string>({"shop", "guest-list"});
-        e.follows_unlock_rules = *rc::gen::arbitrary<bool>();
-        if (e.lesson_id == 0 || *rc::gen::arbitrary<bool>()) {
-            done_.entitlements.push_back(std::move(e));
+            entitlement.until = entitlement.since + day * *rc::gen::inRange(1, 4);
+        entitlement.slice = pick_random<std::string>({"shop", "guest-list"});
+        entitlement.follows_unlock_rules = *rc::gen::arbitrary<bool>();
+        if (entitlement.lesson_id == 0 || *rc::gen::arbitrary<bool>()) {
+            done_.entitlements.push_back(std::move(entitlement));
             return;
         }
         for (const auto& l : structure_)
             if (l.module_id == structure_[static_cast<std::size_t>(id - 1)].module_id) {
-                e.lesson_id = l.id;
-                done_.entitlements.push_back(e);
+                entitlement.lesson_id = l.id;
+                done_.entitlements.push_back(entitlement);
             }
     }
 
     void change_rules_randomly(std::int64_t id)
     {
-        courses::access_rule r;
-        r.scope = pick_random<std::string>({"course", "module", "lesson"});
-        r.scope_id = r.scope == "course" ? 7 : r.scope == "module" ? 10 * (1 + id % 2) : id;
-        r.rule = pick_random<courses::rule_kind>({courses::rule_kind::on_pass, courses::rule_kind::always,
+        courses::access_rule rule;
+        rule.scope = pick_random<std::string>({"course", "module", "lesson"});
+        rule.scope_id = rule.scope == "course" ? 7 : rule.scope == "module" ? 10 * (1 + id % 2) : id;
+        rule.rule = pick_random<courses::rule_kind>({courses::rule_kind::on_pass, courses::rule_kind::always,
             courses::rule_kind::on_enrollment, courses::rule_kind::with_previous,
             courses::rule_kind::after_days, courses::rule_kind::manual});
-        if (r.rule == courses::rule_kind::after_days)
-            r.days = *rc::gen::inRange(0, 4);
-        const auto params = *rc::gen::inRange(0, 4) == 0 ? std::nullopt : std::optional(r);
-        rules_ = web_gateway::replace_rule(std::move(rules_), r.scope, r.scope_id, params);
+        if (rule.rule == courses::rule_kind::after_days)
+            rule.days = *rc::gen::inRange(0, 4);
+        const auto params = *rc::gen::inRange(0, 4) == 0 ? std::nullopt : std::optional(rule);
+        rules_ = web_gateway::replace_rule(std::move(rules_), rule.scope, rule.scope_id, params);
     }
 
     void run_grant_worker(bool until_nothing_is_due)
     {
         static_cast<courses::course&>(settings_) = course_;
         settings_.conditions = unlock_conditions_of(structure_, rules_, media_);
-        auto& s = boomstream_.student;
-        s.account.user_id = *who_.user_id;
-        s.account.stepik_user_id = who_.stepik_user_id;
-        s.account.has_code = who_.has_code;
-        s.account.boom_code_version = who_.has_code ? 1 : 0;
-        s.progress[course_.id] = done_;
+        auto& student = boomstream_.student;
+        student.account.user_id = *trail_student_.user_id;
+        student.account.stepik_user_id = trail_student_.stepik_user_id;
+        student.account.has_code = trail_student_.has_code;
+        student.account.boom_code_version = trail_student_.has_code ? 1 : 0;
+        student.progress[course_.id] = done_;
         boomstream_.run_worker(settings_, now_, until_nothing_is_due);
         done_.history = boomstream_.history();
         has_caught_up_ = until_nothing_is_due;
@@ -340,32 +344,32 @@ private:
         courses::student_course out;
         out.course = course_;
         if (done_.enrolled) {
-            auto& e = out.enrollment.emplace();
-            e.joined_at = done_.enrolled->joined_at;
-            e.is_teacher = done_.enrolled->teaches;
+            auto& enrollment = out.enrollment.emplace();
+            enrollment.joined_at = done_.enrolled->joined_at;
+            enrollment.is_teacher = done_.enrolled->is_teacher;
             if (done_.enrolled->has_left)
-                e.left_at = now_;
+                enrollment.left_at = now_;
         }
         out.entitlements = done_.entitlements;
         out.own_end = done_.own_end;
         out.reading.emplace();
         const auto syllabus = std::make_shared<courses::syllabus>();
-        for (const auto& l : structure_) {
-            syllabus->lessons.push_back({l, rule_for(l, rules_)});
+        for (const auto& lesson : structure_) {
+            syllabus->lessons.push_back({lesson, rule_for(lesson, rules_)});
             for (const auto& m : media_)
-                if (m.lesson_id == l.id)
+                if (m.lesson_id == lesson.id)
                     syllabus->lessons.back().media.push_back(m);
-            auto& there = out.lessons.emplace_back();
-            if (done_.passed.contains(l.id))
-                there.progress.emplace().passed = true;
+            auto& lesson_facts = out.lessons.emplace_back();
+            if (done_.passed.contains(lesson.id))
+                lesson_facts.progress.emplace().passed = true;
             for (const auto& [key, held] : boomstream_.student.grants)
-                if (held.lesson_id == l.id) {
-                    auto& g = there.grants.emplace_back();
-                    g.subscription_code = held.subscription_code;
-                    g.state = held.state;
-                    g.has_group_code = held.plays_scope(boomstream_grant::whole_group);
-                    g.videos = g.has_group_code ? held.videos : held.playable_scopes;
-                    g.is_revoked = held.revoked_by.has_value();
+                if (held.lesson_id == lesson.id) {
+                    auto& grant = lesson_facts.grants.emplace_back();
+                    grant.subscription_code = held.subscription_code;
+                    grant.state = held.state;
+                    grant.has_group_code = held.plays_scope(boomstream_grant::whole_group);
+                    grant.videos = grant.has_group_code ? held.videos : held.playable_scopes;
+                    grant.is_revoked = held.revoked_by.has_value();
                 }
         }
         syllabus->terms = unlock_conditions_of(structure_, rules_, media_);
@@ -379,25 +383,26 @@ private:
     {
         lesson_ids out;
         courses::student_snapshot view;
-        view.student = who_;
+        view.student = trail_student_;
         view.now = now_;
         const auto course = student_course_state();
-        for_each_lesson(view, course, [&](const courses::visible_lesson& l) {
-            if (fits(l))
-                out.insert(l.trail.lesson.id);
+        for_each_lesson(view, course, [&](const courses::visible_lesson& lesson) {
+            if (fits(lesson))
+                out.insert(lesson.trail.lesson.id);
         });
         return out;
     }
     lesson_ids shown_as_not_locked() const
     {
-        return visible_lessons_matching(
-            [](const courses::visible_lesson& l) { return l.seen != courses::display_state::locked; });
+        return visible_lessons_matching([](const courses::visible_lesson& lesson) {
+            return lesson.state != courses::display_state::locked;
+        });
     }
     lesson_ids shown_as_unlocked() const
     {
-        return visible_lessons_matching([](const courses::visible_lesson& l) {
-            const bool why_reports_unlocked = stage_of(l.trail) == courses::stage::open;
-            RC_ASSERT(why_reports_unlocked == (l.seen == courses::display_state::open));
+        return visible_lessons_matching([](const courses::visible_lesson& lesson) {
+            const bool why_reports_unlocked = stage_of(lesson.trail) == courses::stage::open;
+            RC_ASSERT(why_reports_unlocked == (lesson.state == courses::display_state::open));
             return why_reports_unlocked;
         });
     }
@@ -408,7 +413,7 @@ private:
         const auto closed =
             unlock_conditions_of(structure_, {{"course", 7, courses::rule_kind::manual, {}}}, media_);
         const auto open = unlock_conditions_of(structure_, rules_, media_);
-        const auto who = student_status_of(who_, student_course_state());
+        const auto who = student_status_of(trail_student_, student_course_state());
         const auto gains = web_gateway::newly_unlocked_lessons(course_, closed, open, who, now_);
         lesson_ids out(gains.begin(), gains.end());
         const auto before = evaluate_access(course_, closed, who, now_); // stays open under any rule
@@ -423,7 +428,7 @@ private:
     std::vector<courses::lesson> structure_;
     std::vector<courses::media_part> media_;
     std::vector<courses::access_rule> rules_;
-    courses::trail_student who_;
+    courses::trail_student trail_student_;
     boomstream_grant::course_settings settings_;
     boomstream_grant::course_progress done_;
     verdicts::in_memory_boomstream boomstream_;
@@ -435,11 +440,11 @@ private:
 TEST_CASE("grant decisions, pages, rule previews and Boomstream agree on every lesson")
 {
     CHECK(rc::check([] {
-        random_school s;
+        random_school school;
         const auto steps = *rc::gen::inRange(1, 40);
         for (int i = 0; i < steps; ++i) {
-            s.apply_random_change();
-            s.check_consistency();
+            school.apply_random_change();
+            school.check_consistency();
         }
     }));
 }

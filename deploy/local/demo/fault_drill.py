@@ -42,7 +42,7 @@ class FaultDrill:
         """Sends the state to the page, which loses it on a restart. Returns True if its button was pressed."""
         return (
             call("PUT", f"{self.system.resolve_placeholder('url', 'sandbox')}/control/game-day", self.page)[1] or {}
-        ).get("is_wanted")
+        ).get("is_requested")
 
     def run(self):
         self.page = {"is_enabled": True, "sabotages": [], "status_page": self.page["status_page"]}

@@ -20,10 +20,10 @@ bool is_limit_error(const std::exception& error)
     return text.find("queue limit") != text.npos || text.find("connection limit") != text.npos;
 }
 
-std::vector<std::string> queue_names(const std::string& prefix, const topology& wanted)
+std::vector<std::string> queue_names(const std::string& prefix, const topology& topology)
 {
     std::vector<std::string> out{unrouted_exchange(prefix), missed_marker_queue(prefix)};
-    for (const auto& q : wanted.queues)
+    for (const auto& q : topology.queues)
         for (auto& name : with_retry_and_dead_queues(full_name(prefix, q.name)))
             out.push_back(std::move(name));
     return out;
@@ -31,17 +31,17 @@ std::vector<std::string> queue_names(const std::string& prefix, const topology& 
 
 } // namespace
 
-int queue_count(const topology& wanted)
+int queue_count(const topology& topology)
 {
-    return static_cast<int>(queue_names("", wanted).size());
+    return static_cast<int>(queue_names("", topology).size());
 }
 
-int available_queues(const settings& options, const topology& wanted)
+int available_queues(const settings& options, const topology& topology)
 {
     auto link = connect_to_any(options, role);
-    const auto existing = static_cast<int>(std::ranges::count_if(queue_names(options.prefix, wanted),
+    const auto existing = static_cast<int>(std::ranges::count_if(queue_names(options.prefix, topology),
         [&](const std::string& name) { return link->ready_message_count(name).has_value(); }));
-    const int missing = queue_count(wanted) - existing;
+    const int missing = queue_count(topology) - existing;
     const arguments temporary{{"x-queue-type", "classic"}, {"x-expires", stand_in_lifetime_ms}};
     int declared = 0;
     try {
@@ -60,11 +60,11 @@ int available_queues(const settings& options, const topology& wanted)
     return existing + declared;
 }
 
-int available_connections(const settings& options, int wanted)
+int available_connections(const settings& options, int limit)
 {
     std::vector<std::unique_ptr<connection>> links;
     try {
-        while (std::ssize(links) < wanted)
+        while (std::ssize(links) < limit)
             links.push_back(connect_to_any(options, role));
     }
     catch (const base::dependency_down& e) {
@@ -76,11 +76,11 @@ int available_connections(const settings& options, int wanted)
     return static_cast<int>(links.size());
 }
 
-int consumer_count(const settings& options, const topology& wanted)
+int consumer_count(const settings& options, const topology& topology)
 {
     const auto link = connect_to_any(options, role);
     int out = 0;
-    for (const auto& q : wanted.queues)
+    for (const auto& q : topology.queues)
         if (const auto state = link->inspect_queue(full_name(options.prefix, q.name)))
             out += static_cast<int>(state->consumers);
     link->close();

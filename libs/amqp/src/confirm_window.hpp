@@ -31,13 +31,13 @@ public:
     // Calls done(T&) for the open message `tag`, or with `multiple` for all up to it. A tag that is not open
     // is ignored.
     template <class F>
-    void settle(std::uint64_t tag, bool multiple, F done)
+    void settle(std::uint64_t tag, bool multiple, F on_settled)
     {
         if (tag < first_ || tag >= first_ + slots_.size())
             return;
         const std::size_t last = static_cast<std::size_t>(tag - first_);
         for (std::size_t i = multiple ? 0 : last; i <= last; ++i)
-            close(slots_[i], done);
+            close(slots_[i], on_settled);
         pop_settled_slots();
     }
 
@@ -58,10 +58,10 @@ public:
 
     // Calls done(T&) for every open message and restarts the tags at 1, as a new connection does.
     template <class F>
-    void clear(F done)
+    void clear(F on_settled)
     {
         for (auto& s : slots_)
-            close(s, done);
+            close(s, on_settled);
         slots_.clear();
         first_ = 1;
     }
@@ -74,13 +74,13 @@ private:
     };
 
     template <class F>
-    void close(slot& confirmed, F& done)
+    void close(slot& confirmed, F& on_settled)
     {
         if (!confirmed.open)
             return;
         confirmed.open = false;
         --open_;
-        done(confirmed.value);
+        on_settled(confirmed.value);
         confirmed.value = T{};
     }
 

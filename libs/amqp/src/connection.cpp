@@ -59,15 +59,15 @@ void set_socket_option(int fd, int level, int name, int value)
 
 } // namespace
 
-connection::connection(const broker_address& to, const settings& options, const std::string& role)
-    : user_(to.user), where_(fmt::format("{}:{}", to.host, to.port))
+connection::connection(const broker_address& address, const settings& options, const std::string& role)
+    : user_(address.user), where_(fmt::format("{}:{}", address.host, address.port))
 {
     state_ = amqp_new_connection();
     if (state_ == nullptr)
         throw std::bad_alloc();
     try {
-        open_socket(to, options);
-        log_in(to, options, role);
+        open_socket(address, options);
+        log_in(address, options, role);
     }
     catch (...) {
         amqp_destroy_connection(state_);
@@ -93,11 +93,11 @@ int connection::fd() const
     return amqp_get_sockfd(state_);
 }
 
-void connection::open_socket(const broker_address& to, const settings& options)
+void connection::open_socket(const broker_address& address, const settings& options)
 {
     const timeval timeout = as_timeval(options.connect_timeout);
     amqp_socket_t* socket = nullptr;
-    if (to.tls) {
+    if (address.tls) {
         socket = amqp_ssl_socket_new(state_);
         if (socket == nullptr)
             throw connection_lost("RabbitMQ: TLS is not available");
@@ -113,11 +113,12 @@ void connection::open_socket(const broker_address& to, const settings& options)
         SSL_CTX_set_verify(context, SSL_VERIFY_PEER, remember_verify_error);
         X509_VERIFY_PARAM* const checks = SSL_CTX_get0_param(context);
         X509_VERIFY_PARAM_set_hostflags(checks, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-        const int named = is_ip_address(to.host)
-                              ? X509_VERIFY_PARAM_set1_ip_asc(checks, to.host.c_str())
-                              : X509_VERIFY_PARAM_set1_host(checks, to.host.c_str(), to.host.size());
+        const int named =
+            is_ip_address(address.host)
+                ? X509_VERIFY_PARAM_set1_ip_asc(checks, address.host.c_str())
+                : X509_VERIFY_PARAM_set1_host(checks, address.host.c_str(), address.host.size());
         if (named != 1)
-            throw connection_lost(fmt::format("RabbitMQ: invalid host name {}", to.host));
+            throw connection_lost(fmt::format("RabbitMQ: invalid host name {}", address.host));
         last_verify_error = X509_V_OK;
     }
     else {
@@ -126,9 +127,9 @@ void connection::open_socket(const broker_address& to, const settings& options)
             throw std::bad_alloc();
     }
 
-    const int status = amqp_socket_open_noblock(socket, to.host.c_str(), to.port, &timeout);
+    const int status = amqp_socket_open_noblock(socket, address.host.c_str(), address.port, &timeout);
     if (status != AMQP_STATUS_OK) {
-        if (to.tls && last_verify_error != X509_V_OK)
+        if (address.tls && last_verify_error != X509_V_OK)
             throw connection_lost(fmt::format("RabbitMQ at {}: its certificate is not trusted: {}", where_,
                 X509_verify_cert_error_string(last_verify_error)));
         throw connection_lost(
@@ -149,7 +150,7 @@ void connection::open_socket(const broker_address& to, const settings& options)
     set_socket_option(socket_fd, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(taken_within.count()));
 }
 
-void connection::log_in(const broker_address& to, const settings& options, const std::string& role)
+void connection::log_in(const broker_address& address, const settings& options, const std::string& role)
 {
     const timeval timeout = as_timeval(options.connect_timeout);
     amqp_set_handshake_timeout(state_, &timeout);
@@ -166,8 +167,8 @@ void connection::log_in(const broker_address& to, const settings& options, const
         table_entry("capabilities", make_table(capabilities))};
     const amqp_table_t client = make_table(about);
     const auto heartbeat = static_cast<int>(std::clamp<std::int64_t>(options.heartbeat.count(), 1, 600));
-    check_reply(amqp_login_with_properties(state_, to.vhost.c_str(), 0, frame_max, heartbeat, &client,
-                    AMQP_SASL_METHOD_PLAIN, to.user.c_str(), to.password.expose().c_str()),
+    check_reply(amqp_login_with_properties(state_, address.vhost.c_str(), 0, frame_max, heartbeat, &client,
+                    AMQP_SASL_METHOD_PLAIN, address.user.c_str(), address.password.expose().c_str()),
         "log in");
     heartbeat_ = std::chrono::seconds(amqp_get_heartbeat(state_));
 
@@ -175,35 +176,37 @@ void connection::log_in(const broker_address& to, const settings& options, const
     check_reply(amqp_get_rpc_reply(state_), "open a channel");
 }
 
-void connection::check_status(int status, const char* what) const
+void connection::check_status(int status, const char* operation) const
 {
     if (status == AMQP_STATUS_OK)
         return;
-    throw connection_lost(fmt::format("RabbitMQ at {}: {}: {}", where_, what, amqp_error_string2(status)));
+    throw connection_lost(
+        fmt::format("RabbitMQ at {}: {}: {}", where_, operation, amqp_error_string2(status)));
 }
 
 template <class Reply>
-void connection::check_reply(const Reply& reply, const char* what)
+void connection::check_reply(const Reply& reply, const char* operation)
 {
     switch (reply.reply_type) {
     case AMQP_RESPONSE_NORMAL:
         return;
     case AMQP_RESPONSE_SERVER_EXCEPTION:
-        throw_broker_close(reply.reply.decoded, reply.reply.id, what);
+        throw_broker_close(reply.reply.decoded, reply.reply.id, operation);
     case AMQP_RESPONSE_LIBRARY_EXCEPTION:
-        check_status(reply.library_error, what);
+        check_status(reply.library_error, operation);
         [[fallthrough]];
     case AMQP_RESPONSE_NONE:
-        throw connection_lost(fmt::format("RabbitMQ at {}: {}: connection closed", where_, what));
+        throw connection_lost(fmt::format("RabbitMQ at {}: {}: connection closed", where_, operation));
     }
 }
 
 // The broker has closed the channel or the connection. Acknowledges the close, as the protocol requires.
-void connection::throw_broker_close(const void* method, unsigned id, const char* what)
+void connection::throw_broker_close(const void* method, unsigned id, const char* operation)
 {
     if (id == AMQP_CHANNEL_CLOSE_METHOD) {
         const auto* const m = static_cast<const amqp_channel_close_t*>(method);
-        const auto sentence = fmt::format("RabbitMQ refused to {}: {}", what, from_amqp_bytes(m->reply_text));
+        const auto sentence =
+            fmt::format("RabbitMQ refused to {}: {}", operation, from_amqp_bytes(m->reply_text));
         const int code = m->reply_code;
         amqp_channel_close_ok_t ok{};
         amqp_send_method(state_, channel, AMQP_CHANNEL_CLOSE_OK_METHOD, &ok);
@@ -217,10 +220,11 @@ void connection::throw_broker_close(const void* method, unsigned id, const char*
         amqp_send_method(state_, 0, AMQP_CONNECTION_CLOSE_OK_METHOD, &ok);
         throw connection_lost(sentence);
     }
-    throw connection_lost(fmt::format("RabbitMQ at {}: {}: unexpected method {:#010x}", where_, what, id));
+    throw connection_lost(
+        fmt::format("RabbitMQ at {}: {}: unexpected method {:#010x}", where_, operation, id));
 }
 
-void connection::read_pending_frames(broker_listener& to)
+void connection::read_pending_frames(broker_listener& listener)
 {
     const timeval at_once{};
     for (;;) {
@@ -231,11 +235,11 @@ void connection::read_pending_frames(broker_listener& to)
         if (status == AMQP_STATUS_TIMEOUT)
             return;
         check_status(status, "read");
-        handle_frame(frame, to);
+        handle_frame(frame, listener);
     }
 }
 
-void connection::handle_frame(const amqp_frame_t& frame, broker_listener& to)
+void connection::handle_frame(const amqp_frame_t& frame, broker_listener& listener)
 {
     if (frame.frame_type == AMQP_FRAME_HEADER && partial_ != content::none) {
         partial_message_.props =
@@ -243,7 +247,7 @@ void connection::handle_frame(const amqp_frame_t& frame, broker_listener& to)
         partial_missing_ = frame.payload.properties.body_size;
         partial_message_.body.reserve(std::min<std::uint64_t>(partial_missing_, 1U << 20));
         if (partial_missing_ == 0)
-            dispatch_complete_message(to);
+            dispatch_complete_message(listener);
         return;
     }
     if (frame.frame_type == AMQP_FRAME_BODY && partial_ != content::none) {
@@ -251,7 +255,7 @@ void connection::handle_frame(const amqp_frame_t& frame, broker_listener& to)
         partial_message_.body.append(static_cast<const char*>(part.bytes), part.len);
         partial_missing_ -= std::min<std::uint64_t>(partial_missing_, part.len);
         if (partial_missing_ == 0)
-            dispatch_complete_message(to);
+            dispatch_complete_message(listener);
         return;
     }
     if (frame.frame_type != AMQP_FRAME_METHOD)
@@ -280,23 +284,24 @@ void connection::handle_frame(const amqp_frame_t& frame, broker_listener& to)
     }
     case AMQP_BASIC_ACK_METHOD: {
         const auto& m = *static_cast<const amqp_basic_ack_t*>(method.decoded);
-        to.on_confirm(m.delivery_tag, m.multiple != 0, true);
+        listener.on_confirm(m.delivery_tag, m.multiple != 0, true);
         return;
     }
     case AMQP_BASIC_NACK_METHOD: {
         const auto& m = *static_cast<const amqp_basic_nack_t*>(method.decoded);
-        to.on_confirm(m.delivery_tag, m.multiple != 0, false);
+        listener.on_confirm(m.delivery_tag, m.multiple != 0, false);
         return;
     }
     case AMQP_BASIC_CANCEL_METHOD:
-        to.on_cancel(from_amqp_bytes(static_cast<const amqp_basic_cancel_t*>(method.decoded)->consumer_tag));
+        listener.on_cancel(
+            from_amqp_bytes(static_cast<const amqp_basic_cancel_t*>(method.decoded)->consumer_tag));
         return;
     case AMQP_CONNECTION_BLOCKED_METHOD:
-        to.on_blocked(
+        listener.on_blocked(
             true, from_amqp_bytes(static_cast<const amqp_connection_blocked_t*>(method.decoded)->reason));
         return;
     case AMQP_CONNECTION_UNBLOCKED_METHOD:
-        to.on_blocked(false, {});
+        listener.on_blocked(false, {});
         return;
     case AMQP_CHANNEL_CLOSE_METHOD:
     case AMQP_CONNECTION_CLOSE_METHOD:
@@ -306,16 +311,16 @@ void connection::handle_frame(const amqp_frame_t& frame, broker_listener& to)
     }
 }
 
-void connection::dispatch_complete_message(broker_listener& to)
+void connection::dispatch_complete_message(broker_listener& listener)
 {
     const auto kind = std::exchange(partial_, content::none);
-    auto whole = std::move(partial_message_);
+    auto complete_message = std::move(partial_message_);
     partial_message_ = message{};
     switch (kind) {
     case content::delivery:
-        return to.on_delivery(std::move(whole));
+        return listener.on_delivery(std::move(complete_message));
     case content::returned:
-        return to.on_return(std::move(whole));
+        return listener.on_return(std::move(complete_message));
     case content::none:
         return;
     }
@@ -327,9 +332,9 @@ bool connection::writable() const
     return ::poll(&p, 1, 0) == 1;
 }
 
-void connection::cork(bool on)
+void connection::cork(bool enabled)
 {
-    set_socket_option(fd(), IPPROTO_TCP, TCP_CORK, on ? 1 : 0);
+    set_socket_option(fd(), IPPROTO_TCP, TCP_CORK, enabled ? 1 : 0);
 }
 
 void connection::publish(const std::string& exchange, const std::string& routing_key,
@@ -449,18 +454,19 @@ void connection::unbind(const std::string& queue, const std::string& exchange, c
     check_reply(amqp_get_rpc_reply(state_), "unbind a queue");
 }
 
-void connection::bind_exchange(const std::string& to, const std::string& from, const std::string& routing_key)
+void connection::bind_exchange(
+    const std::string& destination, const std::string& from, const std::string& routing_key)
 {
-    amqp_exchange_bind(state_, channel, to_amqp_bytes(to), to_amqp_bytes(from), to_amqp_bytes(routing_key),
-        amqp_empty_table);
+    amqp_exchange_bind(state_, channel, to_amqp_bytes(destination), to_amqp_bytes(from),
+        to_amqp_bytes(routing_key), amqp_empty_table);
     check_reply(amqp_get_rpc_reply(state_), "bind an exchange");
 }
 
 void connection::unbind_exchange(
-    const std::string& to, const std::string& from, const std::string& routing_key)
+    const std::string& destination, const std::string& from, const std::string& routing_key)
 {
-    amqp_exchange_unbind(state_, channel, to_amqp_bytes(to), to_amqp_bytes(from), to_amqp_bytes(routing_key),
-        amqp_empty_table);
+    amqp_exchange_unbind(state_, channel, to_amqp_bytes(destination), to_amqp_bytes(from),
+        to_amqp_bytes(routing_key), amqp_empty_table);
     check_reply(amqp_get_rpc_reply(state_), "unbind an exchange");
 }
 
@@ -514,7 +520,7 @@ void connection::open_inspection_channel()
     second_channel_ = true;
 }
 
-void connection::require_not_found(const char* what)
+void connection::require_not_found(const char* operation)
 {
     const auto reply = amqp_get_rpc_reply(state_);
     const bool is_channel_closed =
@@ -525,10 +531,10 @@ void connection::require_not_found(const char* what)
         throw refused_by_broker(AMQP_ACCESS_REFUSED,
             fmt::format("RabbitMQ refused to {}: {}. Import the current definitions, and avoid "
                         "RabbitMQ 4.2.6 and 4.3.0 (docs/operations/newer-servers.md)",
-                what, from_amqp_bytes(closing->reply_text)));
+                operation, from_amqp_bytes(closing->reply_text)));
     if (closing == nullptr || closing->reply_code != AMQP_NOT_FOUND) {
-        check_reply(reply, what);
-        throw connection_lost(fmt::format("RabbitMQ at {}: {}: invalid response", where_, what));
+        check_reply(reply, operation);
+        throw connection_lost(fmt::format("RabbitMQ at {}: {}: invalid response", where_, operation));
     }
     amqp_channel_close_ok_t closed{};
     amqp_send_method(state_, inspection_channel, AMQP_CHANNEL_CLOSE_OK_METHOD, &closed);

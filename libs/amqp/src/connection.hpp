@@ -37,7 +37,7 @@ public:
 class refused_by_broker : public std::runtime_error
 {
 public:
-    refused_by_broker(int code, const std::string& what) : std::runtime_error(what), code_(code) {}
+    refused_by_broker(int code, const std::string& message) : std::runtime_error(message), code_(code) {}
     int code() const { return code_; }
 
 private:
@@ -84,7 +84,7 @@ class connection
 {
 public:
     // Connects, logs in and opens the channel. Throws connection_lost.
-    connection(const broker_address& to, const settings& options, const std::string& role);
+    connection(const broker_address& address, const settings& options, const std::string& role);
     ~connection(); // drops the socket: the broker requeues unacked messages
     connection(const connection&) = delete;
     connection& operator=(const connection&) = delete;
@@ -97,14 +97,14 @@ public:
 
     // Reads all frames that have arrived, then returns. Sends a heartbeat when one is due. Throws
     // connection_lost, refused_by_broker.
-    void read_pending_frames(broker_listener& to);
+    void read_pending_frames(broker_listener& listener);
 
     // False if the next publish would block in the library until the broker resumes reading.
     bool writable() const;
 
     // Between cork(true) and cork(false) the kernel fills whole packets: librabbitmq writes each message in
     // three pieces, and a batch costs half the CPU this way.
-    void cork(bool on);
+    void cork(bool enabled);
 
     // Publishes a mandatory, persistent message. Does not wait for the confirm: see on_confirm. Throws
     // connection_lost.
@@ -127,8 +127,10 @@ public:
         const arguments& headers = {});
     void unbind(const std::string& queue, const std::string& exchange, const std::string& routing_key,
         const arguments& headers = {});
-    void bind_exchange(const std::string& to, const std::string& from, const std::string& routing_key);
-    void unbind_exchange(const std::string& to, const std::string& from, const std::string& routing_key);
+    void bind_exchange(
+        const std::string& destination, const std::string& from, const std::string& routing_key);
+    void unbind_exchange(
+        const std::string& destination, const std::string& from, const std::string& routing_key);
     void delete_queue(const std::string& name);
     void delete_exchange(const std::string& name);
 
@@ -139,16 +141,16 @@ public:
     bool has_exchange(const std::string& name);
 
 private:
-    void open_socket(const broker_address& to, const settings& options);
-    void log_in(const broker_address& to, const settings& options, const std::string& role);
-    void handle_frame(const amqp_frame_t_& frame, broker_listener& to);
-    void dispatch_complete_message(broker_listener& to);
-    void check_status(int status, const char* what) const;
+    void open_socket(const broker_address& address, const settings& options);
+    void log_in(const broker_address& address, const settings& options, const std::string& role);
+    void handle_frame(const amqp_frame_t_& frame, broker_listener& listener);
+    void dispatch_complete_message(broker_listener& listener);
+    void check_status(int status, const char* operation) const;
     template <class Reply>
-    void check_reply(const Reply& reply, const char* what);
-    [[noreturn]] void throw_broker_close(const void* method, unsigned id, const char* what);
+    void check_reply(const Reply& reply, const char* operation);
+    [[noreturn]] void throw_broker_close(const void* method, unsigned id, const char* operation);
     void open_inspection_channel();
-    void require_not_found(const char* what); // after a failed request: throws unless the cause is 404
+    void require_not_found(const char* operation); // after a failed request: throws unless the cause is 404
 
     // A message arrives as method, header and body frames; nothing else comes between them on a channel.
     enum class content

@@ -71,7 +71,7 @@ async::task<void> worker::start_thread()
             if (was_ready_)
                 co_return;
             refused = refused_;
-            why = status_.why;
+            why = status_.reason;
             has_connected = has_connected_in_time_;
         }
         const auto now = std::chrono::steady_clock::now();
@@ -143,7 +143,7 @@ void worker::set_blocked(bool blocked, const std::string& reason)
     blocked_.set(blocked ? 1 : 0);
     const std::lock_guard lock(mutex_);
     status_.blocked = blocked;
-    status_.why = reason;
+    status_.reason = reason;
 }
 
 void worker::on_connection_lost(const std::string& why, const std::exception_ptr& refused)

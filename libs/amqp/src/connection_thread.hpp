@@ -47,7 +47,7 @@ public:
     {
         bool connected = false;
         bool blocked = false;
-        std::string why; // the last failure, or the alarm that blocks
+        std::string reason; // the last failure, or the alarm that blocks
     };
     status current_status() const; // any thread
 

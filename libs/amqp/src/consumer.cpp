@@ -42,7 +42,7 @@ class handler_metrics
 public:
     explicit handler_metrics(std::string name) : name_(std::move(name)) {}
 
-    void record_outcome(const std::string& outcome, steady::duration took)
+    void record_outcome(const std::string& outcome, steady::duration elapsed)
     {
         auto& instruments = by_outcome_[outcome];
         if (instruments.total == nullptr) {
@@ -53,7 +53,7 @@ public:
                 "coursegate_handler_seconds", "Time in the handler, by outcome", labels);
         }
         instruments.total->increment();
-        instruments.seconds->observe(took);
+        instruments.seconds->observe(elapsed);
     }
 
 private:
@@ -80,13 +80,13 @@ struct outcome
 // Everything here runs on the executor; the broker thread lives in the member `thread`.
 struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 {
-    impl(async::executor ex, settings options, topology wanted, const events::subscriptions& subs,
+    impl(async::executor ex, settings options, topology topology, const events::subscriptions& subs,
         publisher& copy_publisher, handled_callback after_handling, sender_check sender_checker)
         : executor(ex), subscriptions(subs), copies(copy_publisher), on_handled(std::move(after_handling)),
           check_sender(std::move(sender_checker)), waiting(ex), handlers(ex), background(ex), finished(ex),
           probe_now(ex), redrives({"redrives", 1, 16}),
           thread(
-              ex, std::move(options), std::move(wanted), subs.queues(),
+              ex, std::move(options), std::move(topology), subs.queues(),
               [this](std::vector<item_ptr> items) {
                   asio::post(executor, [self = shared_from_this(), items = std::move(items)] {
                       for (const auto& i : items)
@@ -141,7 +141,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             in_flight_guard(const in_flight_guard&) = delete;
             impl& self;
         };
-        const in_flight_guard one{*this};
+        const in_flight_guard guard{*this};
         bool done = false;
         try {
             done = co_await process_message(delivery);
@@ -178,7 +178,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 
         events::message_context context = context_of(*delivery, std::move(*parsed), attempt);
         const auto* const entry =
-            subscriptions.find(from.wanted.name, context.envelope.type, context.envelope.version);
+            subscriptions.find(from.spec.name, context.envelope.type, context.envelope.version);
         if (entry == nullptr)
             co_return co_await dead_letter_message(
                 delivery, "", attempt, "no handler for " + context.envelope.routing_key(), context.log);
@@ -188,7 +188,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         auto& measured =
             metrics_by_handler.try_emplace(entry->handler_name, entry->handler_name).first->second;
         const bool is_noted =
-            !from.wanted.uses_inbox || delivery->content.props.headers.contains(header::redriven);
+            !from.spec.uses_inbox || delivery->content.props.headers.contains(header::redriven);
         // A message that need not wait for a pause is handled even during shutdown.
         const std::function<bool()> over = [this, &delivery] {
             return (stopping && waiting.is_active()) || !thread.is_current(*delivery);
@@ -200,38 +200,38 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
 
             const auto began = steady::now();
             const outcome result = co_await run_handler(*entry, context, is_noted);
-            const auto took = steady::now() - began;
+            const auto elapsed = steady::now() - began;
 
             if (resumed == consumer_pause::wait_result::trial)
                 report_trial(result.down);
             if (result.interrupted)
                 co_return false;
             if (!result.down.empty()) {
-                measured.record_outcome("paused", took);
+                measured.record_outcome("paused", elapsed);
                 waiting.begin(result.down);
                 continue; // retries this message when the dependency is back; does not count as an attempt
             }
             if (!result.verdict) {
-                measured.record_outcome("error", took);
+                measured.record_outcome("error", elapsed);
                 context.log.error("message handler failed", {{"error", result.failed}});
                 co_return co_await schedule_retry(delivery, context.handler, attempt,
                     retry_delay_after(attempt), result.failed, context.log);
             }
             switch (result.verdict->what()) {
             case events::verdict::kind::ack:
-                measured.record_outcome("ack", took);
+                measured.record_outcome("ack", elapsed);
                 context.log.debug("handled");
                 co_return true;
             case events::verdict::kind::retry:
-                measured.record_outcome("retry", took);
+                measured.record_outcome("retry", elapsed);
                 co_return co_await schedule_retry(delivery, context.handler, attempt, result.verdict->delay(),
                     result.verdict->reason(), context.log);
             case events::verdict::kind::dead_letter:
-                measured.record_outcome("dead_letter", took);
+                measured.record_outcome("dead_letter", elapsed);
                 co_return co_await dead_letter_message(
                     delivery, context.handler, attempt, result.verdict->reason(), context.log);
             case events::verdict::kind::postpone:
-                measured.record_outcome("postpone", took);
+                measured.record_outcome("postpone", elapsed);
                 context.log.debug("postponed", {{"reason", result.verdict->reason()}});
                 co_await delay_message(delivery, result.verdict->delay());
                 break;
@@ -251,13 +251,13 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
     static bool is_redrive_request(const item& delivery)
     {
         return delivery.content.props.type == redrive_type &&
-               delivery.content.routing_key == redrive_key(delivery.from->wanted.name);
+               delivery.content.routing_key == redrive_key(delivery.from->spec.name);
     }
 
     // After a crash in the middle, the request is redelivered and redrives the remaining dead letters.
     async::task<bool> redrive(item_ptr delivery)
     {
-        const auto work = [options = thread.configuration(), queue = delivery->from->wanted.name,
+        const auto work = [options = thread.configuration(), queue = delivery->from->spec.name,
                               ids = redrive_request_ids(delivery->content)] {
             return dead_letters(options).redrive(queue, ids);
         };
@@ -310,7 +310,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         if (envelope.correlation_id.empty())
             envelope.correlation_id = props.correlation_id;
         out.envelope = std::move(envelope);
-        out.queue = delivery.from->wanted.name;
+        out.queue = delivery.from->spec.name;
         out.attempt = attempt;
         out.sender = original_publisher(delivery.content);
         out.redelivered = delivery.content.redelivered;
@@ -367,7 +367,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
     async::task<bool> schedule_retry(item_ptr delivery, std::string handler, int attempt,
         std::chrono::milliseconds delay, std::string why, log::logger log)
     {
-        if (attempt >= delivery->from->wanted.max_attempts)
+        if (attempt >= delivery->from->spec.max_attempts)
             co_return co_await publish_dead_letter(delivery, handler, attempt, why,
                 "retry limit reached (" + std::to_string(attempt) + "): " + why, log);
         log.warning("message will be retried", {{"in_ms", delay.count()}, {"reason", why}});
@@ -449,7 +449,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         std::vector<events::outgoing> all;
         for (const auto& s : thread.consumed_queues())
             for (const auto* const binding : queue_binding_ids)
-                all.push_back(make_probe(probe_key(s->wanted.name, binding)));
+                all.push_back(make_probe(probe_key(s->spec.name, binding)));
         const auto outcomes = co_await copies.publish(std::move(all));
         const auto lost = std::find(outcomes.begin(), outcomes.end(), events::delivery::refused);
         const auto at = static_cast<std::size_t>(lost - outcomes.begin()) / queue_binding_ids.size();
@@ -517,9 +517,9 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
         async::health out;
         out.last_work = thread.last_work();
         if (!now.connected)
-            out.detail = now.why.empty() ? "not connected to RabbitMQ" : "not connected: " + now.why;
+            out.detail = now.reason.empty() ? "not connected to RabbitMQ" : "not connected: " + now.reason;
         else if (now.blocked)
-            out.detail = "connection blocked by RabbitMQ: " + now.why;
+            out.detail = "connection blocked by RabbitMQ: " + now.reason;
         else if (const auto missing = thread.missing_resource(); !missing.empty())
             out.detail =
                 missing + " does not exist in RabbitMQ (run coursegate-ctl keep-queues to restore it)";
@@ -527,7 +527,7 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
             out.detail = "queue " + unbound +
                          " is missing a binding in RabbitMQ (run coursegate-ctl keep-queues to restore it)";
         else if (waiting.is_active())
-            out.detail = "consumer paused: " + waiting.why();
+            out.detail = "consumer paused: " + waiting.reason();
         else
             for (const auto& source : thread.consumed_queues())
                 if (!source->is_verified())
@@ -540,9 +540,9 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
     }
 };
 
-consumer::consumer(async::executor ex, settings options, topology wanted, const events::subscriptions& subs,
+consumer::consumer(async::executor ex, settings options, topology topology, const events::subscriptions& subs,
     publisher& copies, handled_callback note, sender_check check_sender)
-    : impl_(std::make_shared<impl>(std::move(ex), std::move(options), std::move(wanted), subs, copies,
+    : impl_(std::make_shared<impl>(std::move(ex), std::move(options), std::move(topology), subs, copies,
           std::move(note), std::move(check_sender)))
 {}
 

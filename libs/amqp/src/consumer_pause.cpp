@@ -60,7 +60,7 @@ void consumer_pause::report_trial(bool is_back, const std::string& why)
 void consumer_pause::extend_pause(const std::string& why)
 {
     active_ = true;
-    why_ = why;
+    reason_ = why;
     until_ = steady::now() + backoff_.next();
     gauge_.set(1);
     wake();

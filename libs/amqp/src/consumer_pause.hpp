@@ -39,7 +39,7 @@ public:
     void report_trial(bool is_back, const std::string& why);
 
     bool is_active() const { return active_; }
-    const std::string& why() const { return why_; }
+    const std::string& reason() const { return reason_; }
 
     // A wait of at most `duration`, ended early by wake().
     async::task<void> interruptible_sleep(std::chrono::steady_clock::duration duration);
@@ -51,7 +51,7 @@ private:
     async::executor executor_;
     bool active_ = false;
     bool trying_ = false;
-    std::string why_;
+    std::string reason_;
     std::chrono::steady_clock::time_point until_{};
     base::backoff backoff_;
     std::set<boost::asio::steady_timer*> sleepers_;

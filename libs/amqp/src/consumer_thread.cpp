@@ -36,7 +36,7 @@ metrics::gauge& ready_messages_gauge(const std::string& queue)
 } // namespace
 
 consumed_queue::consumed_queue(queue definition, const std::string& prefix)
-    : wanted(std::move(definition)), full(full_name(prefix, wanted.name)), tag(wanted.name),
+    : spec(std::move(definition)), full(full_name(prefix, spec.name)), tag(spec.name),
       ready(ready_messages_gauge(full)), dead_lettered(ready_messages_gauge(dead_queue(full))),
       redelivered(metrics::get_counter("coursegate_redeliveries_total",
           "Messages that RabbitMQ may have delivered before", {{"queue", full}})),
@@ -59,17 +59,17 @@ steady::duration consumed_queue::idle_time() const
     return steady::now().time_since_epoch() - steady::duration(seen_.load());
 }
 
-consumer_thread::consumer_thread(async::executor ex, settings options, topology wanted,
+consumer_thread::consumer_thread(async::executor ex, settings options, topology topology,
     const std::vector<std::string>& names, std::function<void(std::vector<item_ptr>)> deliver,
     std::function<void()> begun, std::function<void()> lost)
-    : worker(std::move(ex), std::move(options), "consumer"), wanted_(std::move(wanted)),
+    : worker(std::move(ex), std::move(options), "consumer"), topology_(std::move(topology)),
       deliver_(std::move(deliver)), begun_(std::move(begun)), lost_(std::move(lost)), cancelled_(executor()),
       unrouted_(ready_messages_gauge(unrouted_exchange(configuration().prefix)))
 {
     for (const auto& name : names) {
         const auto at = std::find_if(
-            wanted_.queues.begin(), wanted_.queues.end(), [&](const queue& q) { return q.name == name; });
-        if (at == wanted_.queues.end())
+            topology_.queues.begin(), topology_.queues.end(), [&](const queue& q) { return q.name == name; });
+        if (at == topology_.queues.end())
             throw std::logic_error("queue " + name + " has handlers but is not in the topology");
         if (!at->dead_letter_route)
             throw std::logic_error("queue " + name + " has no dead-letter route");
@@ -84,7 +84,7 @@ consumer_thread::consumer_thread(async::executor ex, settings options, topology 
         }
     }
     watched_.push_back({unrouted_exchange(configuration().prefix), &unrouted_});
-    check_topology(wanted_);
+    check_topology(topology_);
 }
 
 void consumer_thread::settle(const item& delivery, bool requeue)
@@ -96,7 +96,7 @@ void consumer_thread::settle(const item& delivery, bool requeue)
         if (first)
             settled_at_ = steady::now();
         const bool sleeps = can_delay_acks(); // else the thread is awake, or about to be
-        const auto capacity = static_cast<std::size_t>(requeue ? 0 : delivery.from->wanted.prefetch / 4);
+        const auto capacity = static_cast<std::size_t>(requeue ? 0 : delivery.from->spec.prefetch / 4);
         max_batched_acks_ = first ? capacity : std::min(max_batched_acks_, capacity);
         settlements_.push_back({delivery.generation, delivery.content.tag, requeue});
         check = first || (sleeps && !can_delay_acks());
@@ -139,7 +139,7 @@ async::task<void> consumer_thread::cancel_consumers()
 
 void consumer_thread::serve(connection& broker)
 {
-    const auto mine = ++generation_;
+    const auto own_generation = ++generation_;
     open_.clear();
     for (auto& s : sources_)
         s->try_again_ = {};
@@ -158,11 +158,11 @@ void consumer_thread::serve(connection& broker)
         }
         broker.read_pending_frames(*this);
         dispatch_deliveries();
-        settle_all(broker, mine);
+        settle_all(broker, own_generation);
         if (cancel_wanted_ && std::exchange(consuming, false))
-            cancel_all(broker, mine);
+            cancel_all(broker, own_generation);
         if (stopping()) {
-            settle_all(broker, mine);
+            settle_all(broker, own_generation);
             return; // the broker requeues unsettled messages when the connection closes
         }
         if (!has_pending_acks())
@@ -183,14 +183,14 @@ void consumer_thread::on_disconnected(bool at_the_end)
 
 void consumer_thread::start_consuming(connection& broker, consumed_queue& source)
 {
-    broker.set_prefetch(source.wanted.prefetch);
+    broker.set_prefetch(source.spec.prefetch);
     broker.consume(source.full, source.tag);
     source.consuming_ = true;
     source.verified_ = false;
     source.record_activity();
 }
 
-void consumer_thread::cancel_all(connection& broker, std::uint64_t mine)
+void consumer_thread::cancel_all(connection& broker, std::uint64_t own_generation)
 {
     for (auto& s : sources_)
         if (std::exchange(s->consuming_, false))
@@ -199,7 +199,7 @@ void consumer_thread::cancel_all(connection& broker, std::uint64_t mine)
     // consumer.
     broker.read_pending_frames(*this);
     dispatch_deliveries();
-    settle_all(broker, mine);
+    settle_all(broker, own_generation);
     cancelled_.set();
 }
 
@@ -231,7 +231,7 @@ void consumer_thread::check_queues(connection& broker)
     if (steady::now() < next_check_)
         return;
     const bool is_whole = checks_++ % checks_per_full_check == 0 || !gone_.empty();
-    for (const auto& name : writable_exchanges(configuration(), wanted_))
+    for (const auto& name : writable_exchanges(configuration(), topology_))
         record_presence("exchange " + name, broker.has_exchange(name));
     for (const auto& watched : watched_) {
         if (!is_whole && watched.ready == nullptr)
@@ -251,12 +251,12 @@ void consumer_thread::schedule_full_check()
     checks_ = 0;
 }
 
-void consumer_thread::record_presence(const std::string& what, bool is_there)
+void consumer_thread::record_presence(const std::string& resource, bool is_present)
 {
-    if (is_there)
-        gone_.erase(what);
+    if (is_present)
+        gone_.erase(resource);
     else
-        gone_.insert(what);
+        gone_.insert(resource);
 }
 
 void consumer_thread::report_missing()
@@ -278,7 +278,7 @@ void consumer_thread::report_missing()
     missing_ = now;
 }
 
-void consumer_thread::settle_all(connection& broker, std::uint64_t mine)
+void consumer_thread::settle_all(connection& broker, std::uint64_t own_generation)
 {
     std::vector<settlement> taken;
     {
@@ -288,7 +288,7 @@ void consumer_thread::settle_all(connection& broker, std::uint64_t mine)
     }
     // Tags of an earlier connection are invalid here: the broker redelivers those messages.
     for (const auto& s : taken)
-        if (s.generation == mine)
+        if (s.generation == own_generation)
             open_.settle(s.tag, s.requeue);
     const auto commands = open_.take_commands();
     if (!commands.empty())
@@ -364,7 +364,7 @@ void consumer_thread::handle_probe(consumed_queue& source, const message& receiv
         last_guard_probe_ = std::chrono::steady_clock::now();
     const auto probe = events::parse_envelope(received.body);
     const bool is_for_it = std::any_of(queue_binding_ids.begin(), queue_binding_ids.end(),
-        [&](const char* binding) { return received.routing_key == probe_key(source.wanted.name, binding); });
+        [&](const char* binding) { return received.routing_key == probe_key(source.spec.name, binding); });
     if (!is_for_it || !probe.has_value() || base::now() - probe->time > configuration().probe_interval)
         return;
     source.mark_verified();

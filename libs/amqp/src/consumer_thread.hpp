@@ -22,7 +22,7 @@ struct consumed_queue
 {
     consumed_queue(queue definition, const std::string& prefix);
 
-    const queue wanted;
+    const queue spec;
     const std::string full; // with prefix
     const std::string tag;  // consumer tag
     metrics::gauge& ready;
@@ -61,7 +61,7 @@ class consumer_thread final : public worker, broker_listener
 public:
     // `deliver`, `begun` (consuming has started or resumed) and `lost` are called on the thread. Throws
     // logic_error when a queue of `names` is not in the topology or has no dead-letter route.
-    consumer_thread(async::executor ex, settings options, topology wanted,
+    consumer_thread(async::executor ex, settings options, topology topology,
         const std::vector<std::string>& names, std::function<void(std::vector<item_ptr>)> deliver,
         std::function<void()> begun, std::function<void()> lost);
 
@@ -100,17 +100,17 @@ private:
     void restart_consumers(connection& broker);
     void check_queues(connection& broker);
     void schedule_full_check();
-    void record_presence(const std::string& what, bool is_there);
+    void record_presence(const std::string& resource, bool is_present);
     void report_missing();
     void handle_probe(consumed_queue& source, const message& received);
     void dispatch_deliveries();
-    void settle_all(connection& broker, std::uint64_t mine);
-    void cancel_all(connection& broker, std::uint64_t mine);
+    void settle_all(connection& broker, std::uint64_t own_generation);
+    void cancel_all(connection& broker, std::uint64_t own_generation);
     bool has_pending_acks() const;
     bool can_delay_acks() const; // mutex_ held
     std::chrono::milliseconds poll_timeout(const connection& broker) const;
 
-    const topology wanted_;
+    const topology topology_;
     std::vector<std::unique_ptr<consumed_queue>> sources_;
     const std::function<void(std::vector<item_ptr>)> deliver_;
     const std::function<void()> begun_;

@@ -18,11 +18,11 @@ constexpr std::size_t scan_limit = 1'000'000;
 
 dead_letters::dead_letters(const settings& options) : configuration_(options) {}
 
-std::vector<std::pair<std::string, std::size_t>> dead_letters::count_by_queue(const topology& wanted)
+std::vector<std::pair<std::string, std::size_t>> dead_letters::count_by_queue(const topology& topology)
 {
     std::vector<std::pair<std::string, std::size_t>> out;
     const auto link = connect_to_any(configuration_, "inspector");
-    for (const auto& queue : wanted.queues) {
+    for (const auto& queue : topology.queues) {
         const auto dead = dead_queue(full_name(configuration_.prefix, queue.name));
         auto found = link->inspect_queue(dead).value_or(queue_counts{});
         for (int again = 0; found.ready == 0 && found.consumers > 0 && again < 50; ++again) {

@@ -33,16 +33,16 @@ constexpr std::chrono::seconds refused_for{5};
 constexpr auto event_content_type = "application/cloudevents+json";
 
 // The messages of one publish() call and the signal that their caller waits on. `outcomes` is written by the
-// publisher's thread, one element for each message, and read by the coroutine after `left` became 0.
+// publisher's thread, one element for each message, and read by the coroutine after `unsettled_count` became 0.
 struct publish_batch
 {
     publish_batch(const async::executor& ex, std::size_t count)
-        : done(ex), outcomes(count, events::delivery::unknown), left(count)
+        : done(ex), outcomes(count, events::delivery::unknown), unsettled_count(count)
     {}
 
     async::signal done;
     std::vector<events::delivery> outcomes;
-    std::atomic<std::size_t> left;
+    std::atomic<std::size_t> unsettled_count;
 };
 
 struct outgoing_message
@@ -60,13 +60,13 @@ struct outgoing_message
 struct publisher::impl final : worker, broker_listener
 {
     impl(async::executor ex, settings options, topology declared)
-        : worker(std::move(ex), std::move(options), "publisher"), wanted(std::move(declared)),
+        : worker(std::move(ex), std::move(options), "publisher"), expected_topology(std::move(declared)),
           exchange(events_exchange(configuration().prefix))
     {}
 
     // Any thread ------------------------------------------------------------------------------------
 
-    const topology wanted;
+    const topology expected_topology;
     const std::string exchange;
 
     mutable std::mutex mutex;
@@ -91,7 +91,7 @@ struct publisher::impl final : worker, broker_listener
         }
         if (first)
             wake();
-        while (batch->left.load(std::memory_order_acquire) > 0)
+        while (batch->unsettled_count.load(std::memory_order_acquire) > 0)
             co_await batch->done.wait_for(std::chrono::hours(1));
     }
 
@@ -99,7 +99,8 @@ struct publisher::impl final : worker, broker_listener
 
     std::deque<outgoing_message> waiting;
     confirm_window<outgoing_message> outstanding{max_outstanding};
-    bool careful = false; // a confirm timed out: send one message at a time until the broker confirms again
+    bool sends_singly =
+        false; // a confirm timed out: send one message at a time until the broker confirms again
     bool socket_full = false;
     std::string refusal; // why the broker closed the channel; names the forbidden routing key
     // By routing key. Until then the key is refused locally, because each attempt would close the channel
@@ -136,7 +137,7 @@ struct publisher::impl final : worker, broker_listener
         if (!outgoing.owner)
             return; // a resent event has no caller
         outgoing.owner->outcomes[outgoing.index] = outcome;
-        if (outgoing.owner->left.fetch_sub(1, std::memory_order_acq_rel) == 1)
+        if (outgoing.owner->unsettled_count.fetch_sub(1, std::memory_order_acq_rel) == 1)
             outgoing.owner->done.set();
     }
 
@@ -194,7 +195,7 @@ struct publisher::impl final : worker, broker_listener
     void serve(connection& broker) override
     {
         // Publishing to a missing exchange closes the channel, and the messages would be retried endlessly.
-        for (const auto& name : writable_exchanges(configuration(), wanted))
+        for (const auto& name : writable_exchanges(configuration(), expected_topology))
             if (!broker.has_exchange(name))
                 throw connection_lost(
                     "exchange " + name +
@@ -235,7 +236,7 @@ struct publisher::impl final : worker, broker_listener
     {
         if (waiting.empty() || outstanding.full() || socket_full)
             return false;
-        return !blocked && (!careful || outstanding.empty());
+        return !blocked && (!sends_singly || outstanding.empty());
     }
 
     bool blocked = false;
@@ -279,7 +280,7 @@ struct publisher::impl final : worker, broker_listener
         if (outstanding.empty() ||
             steady::now() - outstanding.oldest().since < configuration().confirm_deadline)
             return;
-        careful = true;
+        sends_singly = true;
         throw connection_lost("timed out waiting for RabbitMQ to confirm a message");
     }
 
@@ -298,7 +299,7 @@ struct publisher::impl final : worker, broker_listener
 
     void on_confirm(std::uint64_t tag, bool multiple, bool accepted) override
     {
-        careful = false;
+        sends_singly = false;
         reset_backoff();
         {
             const std::lock_guard lock(mutex);
@@ -307,10 +308,10 @@ struct publisher::impl final : worker, broker_listener
         const auto now = steady::now();
         outstanding.settle(tag, multiple, [&](outgoing_message& outgoing) {
             confirm_seconds.observe(now - outgoing.since);
-            const bool is_there = accepted && !outgoing.returned;
+            const bool is_present = accepted && !outgoing.returned;
             report_delivery_outcome(
-                outgoing, is_there ? events::delivery::confirmed : events::delivery::refused);
-            if (is_there)
+                outgoing, is_present ? events::delivery::confirmed : events::delivery::refused);
+            if (is_present)
                 retain_for_resend(outgoing);
         });
     }
@@ -364,8 +365,8 @@ struct publisher::impl final : worker, broker_listener
     }
 };
 
-publisher::publisher(async::executor ex, settings options, topology wanted)
-    : impl_(std::make_shared<impl>(std::move(ex), std::move(options), std::move(wanted)))
+publisher::publisher(async::executor ex, settings options, topology topology)
+    : impl_(std::make_shared<impl>(std::move(ex), std::move(options), std::move(topology)))
 {}
 
 publisher::~publisher()
@@ -399,9 +400,9 @@ async::health publisher::check() const
     }
     out.ok = now.connected && !now.blocked;
     if (!now.connected)
-        out.detail = now.why.empty() ? "not connected to RabbitMQ" : "not connected: " + now.why;
+        out.detail = now.reason.empty() ? "not connected to RabbitMQ" : "not connected: " + now.reason;
     else if (now.blocked)
-        out.detail = "publishing blocked by RabbitMQ: " + now.why;
+        out.detail = "publishing blocked by RabbitMQ: " + now.reason;
     return out;
 }
 

@@ -14,10 +14,10 @@ std::string dead_letter::header(const std::string& name) const
 
 std::string dead_letter::reason() const
 {
-    if (auto ours = header(header::reason); !ours.empty())
-        return ours;
-    if (const auto theirs = header("x-first-death-reason"); !theirs.empty())
-        return "broker: " + theirs;
+    if (auto own_reason = header(header::reason); !own_reason.empty())
+        return own_reason;
+    if (const auto broker_reason = header("x-first-death-reason"); !broker_reason.empty())
+        return "broker: " + broker_reason;
     return "unknown";
 }
 

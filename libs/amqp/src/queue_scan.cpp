@@ -208,8 +208,8 @@ void sender::wait_for_confirms()
                 throw;
             lost_ = in_flight_.oldest().to;
         }
-        if (const auto where = std::exchange(lost_, std::nullopt))
-            throw copy_rejected("RabbitMQ rejected a message republished to " + *where);
+        if (const auto lost_at = std::exchange(lost_, std::nullopt))
+            throw copy_rejected("RabbitMQ rejected a message republished to " + *lost_at);
         if (in_flight_.size() != before)
             return;
         const auto left = deadline - steady::now();
@@ -221,13 +221,13 @@ void sender::wait_for_confirms()
 }
 
 std::size_t move_messages(const settings& options, const std::string& queue, std::size_t limit,
-    const std::function<std::optional<routed_copy>(message&)>& where_to)
+    const std::function<std::optional<routed_copy>(message&)>& route_of)
 {
     std::size_t gone = 0;
     std::optional<sender> out;
     queue_reader from(options, queue, limit);
     from.for_each_message([&](message& received) {
-        const auto to = where_to(received);
+        const auto to = route_of(received);
         if (!to)
             return;
         ++gone;

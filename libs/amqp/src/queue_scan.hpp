@@ -62,7 +62,7 @@ private:
     std::optional<std::string> lost_{}; // the destination of a copy that was not taken
 };
 
-// Calls `where_to` for the first `limit` messages of a queue, in order; `where_to` may move from the message.
+// Calls `route_of` for the first `limit` messages of a queue, in order; `route_of` may move from the message.
 // A message for which it returns nullopt stays. Every other message is sent to the returned destination and
 // removed after it has arrived there. Returns the number of removed messages. Waits until no other caller
 // scans this queue.
@@ -71,6 +71,6 @@ private:
 // the queue, in order: the broker requeues them when a consumer disconnects. A crash between a copy's arrival
 // and the ack of its original leaves duplicates, a few hundred at most; the consumer's inbox drops them.
 std::size_t move_messages(const settings& options, const std::string& queue, std::size_t limit,
-    const std::function<std::optional<routed_copy>(message&)>& where_to);
+    const std::function<std::optional<routed_copy>(message&)>& route_of);
 
 } // namespace coursegate::amqp

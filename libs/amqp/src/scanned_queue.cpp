@@ -56,12 +56,12 @@ bool try_lock_replacement(connection& broker, const settings& options)
     return false;
 }
 
-void repeat_until_done(const std::string& what, const std::function<bool()>& attempt)
+void repeat_until_done(const std::string& operation, const std::function<bool()>& attempt)
 {
     const auto deadline = std::chrono::steady_clock::now() + replacement_step_timeout;
     while (!attempt()) {
         if (std::chrono::steady_clock::now() > deadline)
-            throw base::dependency_down("timed out " + what);
+            throw base::dependency_down("timed out " + operation);
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
 }
@@ -80,7 +80,7 @@ bool holds_only_end_marker(connection& broker, const settings& options, const st
 }
 
 void move_all_and_delete(connection& broker, const settings& options, const std::string& queue,
-    const std::function<routed_copy(const message&)>& where_to)
+    const std::function<routed_copy(const message&)>& route_of)
 {
     broker_listener nobody;
     repeat_until_done("emptying queue " + queue, [&] {
@@ -88,7 +88,7 @@ void move_all_and_delete(connection& broker, const settings& options, const std:
         move_messages(options, queue, std::numeric_limits<std::size_t>::max(), [&](const message& received) {
             broker.read_pending_frames(nobody); // sends the heartbeats
             return received.props.type == end_marker_type && received.body.empty() ? routed_copy{}
-                                                                                   : where_to(received);
+                                                                                   : route_of(received);
         });
         return holds_only_end_marker(broker, options, queue);
     });

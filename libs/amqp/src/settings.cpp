@@ -13,9 +13,9 @@ namespace coursegate::amqp {
 
 namespace {
 
-[[noreturn]] void throw_invalid_url(std::size_t position, std::string_view what)
+[[noreturn]] void throw_invalid_url(std::size_t position, std::string_view problem)
 {
-    throw base::bad_configuration(fmt::format("AMQP_URL: address {}: {}", position, what));
+    throw base::bad_configuration(fmt::format("AMQP_URL: address {}: {}", position, problem));
 }
 
 std::string decode_url_part(std::string_view text, std::size_t position, std::string_view part)

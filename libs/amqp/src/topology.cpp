@@ -47,16 +47,16 @@ std::vector<std::string> retry_queues(const std::string& full_queue)
     return out;
 }
 
-std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds wanted)
+std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds min_delay)
 {
-    const auto next = std::ranges::lower_bound(retry_delays, wanted, {}, &retry_delay::length);
+    const auto next = std::ranges::lower_bound(retry_delays, min_delay, {}, &retry_delay::length);
     return retry_queue(full_queue, next == retry_delays.end() ? retry_delays.back() : *next);
 }
 
-void check_topology(const topology& wanted)
+void check_topology(const topology& topology)
 {
     std::set<std::string> names;
-    for (const auto& queue : wanted.queues) {
+    for (const auto& queue : topology.queues) {
         if (queue.name.empty())
             throw std::runtime_error("topology: a queue has no name");
         if (!names.insert(queue.name).second)
@@ -80,19 +80,19 @@ std::vector<std::string> with_retry_and_dead_queues(const std::string& full)
     return out;
 }
 
-std::vector<std::string> exchanges_of(const settings& options, const topology& wanted)
+std::vector<std::string> exchanges_of(const settings& options, const topology& topology)
 {
     std::set<std::string> copies;
-    for (const auto& q : wanted.queues)
+    for (const auto& q : topology.queues)
         copies.insert(copies_exchange(options.prefix, full_name(options.prefix, q.name)));
     std::vector<std::string> out{events_exchange(options.prefix), listeners_exchange(options.prefix)};
     out.insert(out.end(), copies.begin(), copies.end());
     return out;
 }
 
-std::vector<std::string> writable_exchanges(const settings& options, const topology& wanted)
+std::vector<std::string> writable_exchanges(const settings& options, const topology& topology)
 {
-    auto out = exchanges_of(options, wanted);
+    auto out = exchanges_of(options, topology);
     std::erase(out, listeners_exchange(options.prefix));
     return out;
 }
@@ -131,9 +131,9 @@ void bind_to_events(connection& broker, const settings& options, const queue& qu
             binding_headers(queue, binding));
 }
 
-void bind_all(connection& broker, const settings& options, const topology& wanted)
+void bind_all(connection& broker, const settings& options, const topology& topology)
 {
-    for (const auto& queue : wanted.queues) {
+    for (const auto& queue : topology.queues) {
         const auto full = full_name(options.prefix, queue.name);
         for (const auto& name : with_retry_and_dead_queues(full))
             broker.bind(name, copies_exchange(options.prefix, full), name);
@@ -143,9 +143,9 @@ void bind_all(connection& broker, const settings& options, const topology& wante
         listeners_exchange(options.prefix), events_exchange(options.prefix), "#"); // last: lets events pass
 }
 
-void declare_all(connection& broker, const settings& options, const topology& wanted)
+void declare_all(connection& broker, const settings& options, const topology& topology)
 {
-    check_topology(wanted);
+    check_topology(topology);
     const auto unrouted = unrouted_exchange(options.prefix);
     broker.declare_exchange(unrouted, "topic", {});
     const auto* const any_event = "*.*"; // an unroutable probe is returned to its sender
@@ -160,14 +160,14 @@ void declare_all(connection& broker, const settings& options, const topology& wa
     broker.declare_exchange(
         listeners_exchange(options.prefix), "headers", {{"alternate-exchange", unrouted}});
     broker.declare_exchange(events_exchange(options.prefix), "topic", {{"alternate-exchange", unrouted}});
-    for (const auto& q : wanted.queues)
+    for (const auto& q : topology.queues)
         declare_queue(broker, options, q);
-    bind_all(broker, options, wanted);
+    bind_all(broker, options, topology);
 }
 
-void declare_topology(const settings& options, const topology& wanted)
+void declare_topology(const settings& options, const topology& topology)
 {
-    check_topology(wanted);
+    check_topology(topology);
     auto patient = options;
     patient.connect_timeout = first_declare_timeout;
     auto broker = connect_to_any(patient, "topology");
@@ -176,17 +176,17 @@ void declare_topology(const settings& options, const topology& wanted)
     // Never delete an exchange that has topic permissions: RabbitMQ 4.2 deletes them with it, and closes the
     // connection with INTERNAL_ERROR if only they exist.
     broker->delete_exchange(listeners_exchange(options.prefix));
-    declare_all(*broker, options, wanted);
+    declare_all(*broker, options, topology);
     broker->close();
 }
 
-void delete_topology(const settings& options, const topology& wanted)
+void delete_topology(const settings& options, const topology& topology)
 {
     auto broker = connect_to_any(options, "topology");
-    for (const auto& q : wanted.queues)
+    for (const auto& q : topology.queues)
         for (const auto& name : with_retry_and_dead_queues(full_name(options.prefix, q.name)))
             broker->delete_queue(name);
-    for (const auto& name : exchanges_of(options, wanted))
+    for (const auto& name : exchanges_of(options, topology))
         broker->delete_exchange(name);
     broker->delete_exchange(unrouted_exchange(options.prefix));
     broker->delete_queue(unrouted_exchange(options.prefix));

@@ -50,39 +50,40 @@ private:
 struct topology_guard::impl
 {
     impl(settings options, topology declared)
-        : configuration(std::move(options)), wanted(std::move(declared)),
+        : configuration(std::move(options)), expected_topology(std::move(declared)),
           link(connect_to_any(configuration, "caretaker")), messages(configuration)
     {}
 
     settings configuration;
-    topology wanted;
+    topology expected_topology;
     std::unique_ptr<connection> link;
     inspector messages;
     std::set<std::string> unconsumed; // queues that had messages and no consumer at the last check
-    std::uint64_t left = 0; // events left in the `unrouted` queue because no queue subscribes to them
+    std::uint64_t unsubscribed_count =
+        0; // events left in the `unrouted` queue because no queue subscribes to them
 };
 
-topology_guard::topology_guard(settings options, topology wanted)
-    : impl_(std::make_unique<impl>(std::move(options), std::move(wanted)))
+topology_guard::topology_guard(settings options, topology topology)
+    : impl_(std::make_unique<impl>(std::move(options), std::move(topology)))
 {}
 
 topology_guard::~topology_guard() = default;
 
-std::vector<std::string> topology_guard::find_missing(scope of)
+std::vector<std::string> topology_guard::find_missing(scope checked_scope)
 {
     auto& link = *impl_->link;
     const auto& prefix = impl_->configuration.prefix;
     std::vector<std::string> out;
-    auto exchanges = exchanges_of(impl_->configuration, impl_->wanted);
+    auto exchanges = exchanges_of(impl_->configuration, impl_->expected_topology);
     exchanges.push_back(unrouted_exchange(prefix));
     for (auto& name : exchanges)
         if (!link.has_exchange(name))
             out.push_back(std::move(name));
     std::vector<std::string> queues{unrouted_exchange(prefix), missed_marker_queue(prefix)};
-    for (const auto& q : impl_->wanted.queues) {
+    for (const auto& q : impl_->expected_topology.queues) {
         const auto full = full_name(prefix, q.name);
         for (auto& name : with_retry_and_dead_queues(full))
-            if (of == scope::everything || name == full)
+            if (checked_scope == scope::everything || name == full)
                 queues.push_back(std::move(name));
     }
     for (auto& name : queues)
@@ -96,7 +97,7 @@ std::vector<std::string> topology_guard::find_unbound()
     std::vector<std::string> out;
     bool events_pass_by = false;
     prober probes(impl_->configuration);
-    for (const auto& queue : impl_->wanted.queues) {
+    for (const auto& queue : impl_->expected_topology.queues) {
         const auto full = full_name(impl_->configuration.prefix, queue.name);
         const auto state = impl_->link->inspect_queue(full);
         if (!state)
@@ -120,7 +121,7 @@ std::vector<std::string> topology_guard::find_unbound()
 void topology_guard::rebind_unconsumed()
 {
     // find_missing() handles a deleted queue, because events must be held back before the queue is restored.
-    for (const auto& queue : impl_->wanted.queues)
+    for (const auto& queue : impl_->expected_topology.queues)
         if (impl_->unconsumed.contains(queue.name) &&
             impl_->link->ready_message_count(full_name(impl_->configuration.prefix, queue.name)))
             bind_to_events(*impl_->link, impl_->configuration, queue);
@@ -138,27 +139,27 @@ void topology_guard::divert_events()
 
 void topology_guard::restore()
 {
-    declare_all(*impl_->link, impl_->configuration, impl_->wanted);
+    declare_all(*impl_->link, impl_->configuration, impl_->expected_topology);
 }
 
 void topology_guard::rebind()
 {
-    bind_all(*impl_->link, impl_->configuration, impl_->wanted);
+    bind_all(*impl_->link, impl_->configuration, impl_->expected_topology);
 }
 
 std::size_t topology_guard::republish_unrouted()
 {
-    const auto there =
+    const auto message_count =
         impl_->link->ready_message_count(unrouted_exchange(impl_->configuration.prefix)).value_or(0);
-    if (there == 0 || there == impl_->left) {
-        impl_->left = there;
+    if (message_count == 0 || message_count == impl_->unsubscribed_count) {
+        impl_->unsubscribed_count = message_count;
         return 0;
     }
     std::set<std::string> keys;
-    for (const auto& q : impl_->wanted.queues)
+    for (const auto& q : impl_->expected_topology.queues)
         keys.insert(q.bindings.begin(), q.bindings.end());
-    const auto sent = impl_->messages.republish_unrouted(keys, static_cast<std::size_t>(there));
-    impl_->left = there - sent;
+    const auto sent = impl_->messages.republish_unrouted(keys, static_cast<std::size_t>(message_count));
+    impl_->unsubscribed_count = message_count - sent;
     return sent;
 }
 
@@ -183,7 +184,7 @@ void topology_guard::delete_queues(const topology& other)
 {
     for (const auto& name : existing_queues(other))
         impl_->link->delete_queue(name);
-    const auto needed = exchanges_of(impl_->configuration, impl_->wanted);
+    const auto needed = exchanges_of(impl_->configuration, impl_->expected_topology);
     for (const auto& name : exchanges_of(impl_->configuration, other))
         if (std::ranges::find(needed, name) == needed.end())
             impl_->link->delete_exchange(name);

@@ -94,6 +94,6 @@ inline std::string retry_queue(const std::string& full_queue, const retry_delay&
     return full_queue + ".retry." + delay.name;
 }
 // The retry queue with the shortest delay of at least `pending`, or with the longest delay if none is enough.
-std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds wanted);
+std::string retry_queue(const std::string& full_queue, std::chrono::milliseconds min_delay);
 
 } // namespace coursegate::amqp

@@ -31,7 +31,7 @@ void wake_up::notify() noexcept
 void wake_up::clear() noexcept
 {
     std::uint64_t count = 0;
-    [[maybe_unused]] const auto got = ::read(fd_, &count, sizeof count);
+    [[maybe_unused]] const auto bytes_read = ::read(fd_, &count, sizeof count);
 }
 
 void wait_for_work(int socket, bool for_writing, wake_up& wake, std::chrono::milliseconds timeout)

@@ -13,9 +13,10 @@ namespace Catch {
 template <>
 struct StringMaker<ack_tracker::command>
 {
-    static std::string convert(const ack_tracker::command& c)
+    static std::string convert(const ack_tracker::command& command)
     {
-        return (c.requeue ? "requeue " : "ack ") + std::to_string(c.tag) + (c.multiple ? " multiple" : "");
+        return (command.requeue ? "requeue " : "ack ") + std::to_string(command.tag) +
+               (command.multiple ? " multiple" : "");
     }
 };
 } // namespace Catch
@@ -26,62 +27,62 @@ using commands = std::vector<ack_tracker::command>;
 
 ack_tracker tracker_with_deliveries(int count)
 {
-    ack_tracker u;
+    ack_tracker tracker;
     for (int tag = 1; tag <= count; ++tag)
-        u.record_delivery(static_cast<std::uint64_t>(tag));
-    return u;
+        tracker.record_delivery(static_cast<std::uint64_t>(tag));
+    return tracker;
 }
 
 } // namespace
 
 TEST_CASE("messages done in order are acked together")
 {
-    auto u = tracker_with_deliveries(5);
+    auto tracker = tracker_with_deliveries(5);
     for (const int tag : {1, 2, 3})
-        u.settle(static_cast<std::uint64_t>(tag), false);
-    CHECK(u.take_commands() == commands{{3, true, false}});
-    CHECK(u.take_commands().empty());
-    u.settle(4, false);
-    CHECK(u.take_commands() == commands{{4, false, false}});
-    CHECK(u.unsettled_count() == 1);
+        tracker.settle(static_cast<std::uint64_t>(tag), false);
+    CHECK(tracker.take_commands() == commands{{3, true, false}});
+    CHECK(tracker.take_commands().empty());
+    tracker.settle(4, false);
+    CHECK(tracker.take_commands() == commands{{4, false, false}});
+    CHECK(tracker.unsettled_count() == 1);
 }
 
 TEST_CASE("a slow handler is never acked by the faster ones behind it, and does not hold them up")
 {
-    auto u = tracker_with_deliveries(4);
-    u.settle(3, false);
-    u.settle(2, false);
-    CHECK(u.take_commands() == commands{{2, false, false}, {3, false, false}});
-    u.settle(1, false);
-    CHECK(u.take_commands() == commands{{1, false, false}});
-    u.settle(4, false);
-    CHECK(u.take_commands() == commands{{4, false, false}});
+    auto tracker = tracker_with_deliveries(4);
+    tracker.settle(3, false);
+    tracker.settle(2, false);
+    CHECK(tracker.take_commands() == commands{{2, false, false}, {3, false, false}});
+    tracker.settle(1, false);
+    CHECK(tracker.take_commands() == commands{{1, false, false}});
+    tracker.settle(4, false);
+    CHECK(tracker.take_commands() == commands{{4, false, false}});
 }
 
 TEST_CASE("a requeued message is not acked with its neighbours")
 {
-    auto u = tracker_with_deliveries(4);
-    u.settle(1, false);
-    u.settle(2, true);
-    u.settle(3, false);
-    CHECK(u.take_commands() == commands{{2, false, true}, {3, true, false}});
-    CHECK(u.unsettled_count() == 1);
+    auto tracker = tracker_with_deliveries(4);
+    tracker.settle(1, false);
+    tracker.settle(2, true);
+    tracker.settle(3, false);
+    CHECK(tracker.take_commands() == commands{{2, false, true}, {3, true, false}});
+    CHECK(tracker.unsettled_count() == 1);
 }
 
 TEST_CASE("settling twice, or a tag of another connection, does nothing")
 {
-    auto u = tracker_with_deliveries(2);
-    u.settle(1, false);
-    u.settle(1, true);
-    u.settle(77, false);
-    u.settle(0, false);
-    CHECK(u.take_commands() == commands{{1, false, false}});
-    u.clear();
-    u.settle(2, false);
-    CHECK(u.take_commands().empty());
-    u.record_delivery(1);
-    u.settle(1, false);
-    CHECK(u.take_commands() == commands{{1, false, false}});
+    auto tracker = tracker_with_deliveries(2);
+    tracker.settle(1, false);
+    tracker.settle(1, true);
+    tracker.settle(77, false);
+    tracker.settle(0, false);
+    CHECK(tracker.take_commands() == commands{{1, false, false}});
+    tracker.clear();
+    tracker.settle(2, false);
+    CHECK(tracker.take_commands().empty());
+    tracker.record_delivery(1);
+    tracker.settle(1, false);
+    CHECK(tracker.take_commands() == commands{{1, false, false}});
 }
 
 // Models the broker: which tags a sequence of commands acks.
@@ -94,25 +95,25 @@ TEST_CASE("random histories: the broker ends up with exactly the decisions of th
         return std::uniform_int_distribution<std::uint64_t>(0, n - 1)(random);
     };
     for (int history = 0; history < 500; ++history) {
-        ack_tracker u;
+        ack_tracker tracker;
         std::uint64_t next = 1;
         std::set<std::uint64_t> running, open_at_broker, acked, requeued, want_ack, want_requeue;
         const auto apply = [&] {
-            for (const auto& c : u.take_commands()) {
-                REQUIRE(open_at_broker.count(c.tag) == 1);
-                for (auto at = open_at_broker.begin(); at != open_at_broker.end() && *at <= c.tag;) {
-                    if (!c.multiple && *at != c.tag) {
+            for (const auto& command : tracker.take_commands()) {
+                REQUIRE(open_at_broker.count(command.tag) == 1);
+                for (auto at = open_at_broker.begin(); at != open_at_broker.end() && *at <= command.tag;) {
+                    if (!command.multiple && *at != command.tag) {
                         ++at;
                         continue;
                     }
-                    (c.requeue ? requeued : acked).insert(*at);
+                    (command.requeue ? requeued : acked).insert(*at);
                     at = open_at_broker.erase(at);
                 }
             }
         };
         for (int step = 0; step < 60; ++step) {
             if (below(2) == 0) {
-                u.record_delivery(next);
+                tracker.record_delivery(next);
                 running.insert(next);
                 open_at_broker.insert(next);
                 ++next;
@@ -121,7 +122,7 @@ TEST_CASE("random histories: the broker ends up with exactly the decisions of th
                 const auto at =
                     std::next(running.begin(), static_cast<std::ptrdiff_t>(below(running.size())));
                 const bool requeue = below(5) == 0;
-                u.settle(*at, requeue);
+                tracker.settle(*at, requeue);
                 (requeue ? want_requeue : want_ack).insert(*at);
                 running.erase(at);
             }
@@ -132,6 +133,6 @@ TEST_CASE("random histories: the broker ends up with exactly the decisions of th
         REQUIRE(acked == want_ack);
         REQUIRE(requeued == want_requeue);
         REQUIRE(open_at_broker == running);
-        REQUIRE(u.unsettled_count() == running.size());
+        REQUIRE(tracker.unsettled_count() == running.size());
     }
 }

@@ -10,25 +10,26 @@ using namespace coursegate::amqp;
 
 TEST_CASE("a deleted queue or exchange fails the health check, and consuming resumes when it is restored")
 {
-    fixture f;
+    fixture fixture;
     int handled = 0;
-    f.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
+    fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         ++handled;
         co_return verdict::ack();
     });
-    f.run([&]() -> async::task<void> {
-        co_await f.publish(make_messages(1, 2));
+    fixture.run([&]() -> async::task<void> {
+        co_await fixture.publish(make_messages(1, 2));
         const bool works =
-            co_await testkit::eventually_async(20s, [&] { return handled == 2 && f.in->check().ok; });
+            co_await testkit::eventually_async(20s, [&] { return handled == 2 && fixture.in->check().ok; });
         CHECK(works);
-        delete_topology(f.settings, f.wanted); // the worst that a tidy operator can do
-        const bool reported = co_await testkit::eventually_async(10s, [&] { return !f.in->check().ok; });
+        delete_topology(fixture.settings, fixture.declared_topology); // the worst that a tidy operator can do
+        const bool reported =
+            co_await testkit::eventually_async(10s, [&] { return !fixture.in->check().ok; });
         CHECK(reported);
-        CHECK_THAT(f.in->check().detail, Catch::Contains("does not exist in RabbitMQ"));
+        CHECK_THAT(fixture.in->check().detail, Catch::Contains("does not exist in RabbitMQ"));
 
-        declare_topology(f.settings, f.wanted);
-        const bool again =
-            co_await testkit::eventually_async(30s, [&] { return f.in->check().ok && f.out->check().ok; });
+        declare_topology(fixture.settings, fixture.declared_topology);
+        const bool again = co_await testkit::eventually_async(
+            30s, [&] { return fixture.in->check().ok && fixture.out->check().ok; });
         CHECK(again);
         handled = 0;
         // A quorum queue that was declared a moment ago may have no leader yet and refuse what comes.
@@ -36,7 +37,7 @@ TEST_CASE("a deleted queue or exchange fails the health check, and consuming res
         std::vector<events::delivery> outcome{events::delivery::refused};
         const auto until = std::chrono::steady_clock::now() + 30s;
         while (outcome[0] != events::delivery::confirmed && std::chrono::steady_clock::now() < until)
-            outcome = co_await f.out->publish(event);
+            outcome = co_await fixture.out->publish(event);
         CHECK(outcome[0] == events::delivery::confirmed);
         const bool consumed = co_await testkit::eventually_async(20s, [&] { return handled >= 1; });
         CHECK(consumed);
@@ -45,77 +46,81 @@ TEST_CASE("a deleted queue or exchange fails the health check, and consuming res
 
 TEST_CASE("probes prove that the queue works, and never reach a handler or stay behind")
 {
-    fixture f;
-    f.settings.probe_interval = 1s;
+    fixture fixture;
+    fixture.settings.probe_interval = 1s;
     int handled = 0;
-    f.subscriptions.on_any("work", "test.on_any", [&](events::message_context&) -> async::task<verdict> {
-        ++handled;
-        co_return verdict::ack();
-    });
-    f.run([&]() -> async::task<void> {
-        const bool probed =
-            co_await testkit::eventually_async(20s, [&] { return f.in->check().last_work.has_value(); });
+    fixture.subscriptions.on_any(
+        "work", "test.on_any", [&](events::message_context&) -> async::task<verdict> {
+            ++handled;
+            co_return verdict::ack();
+        });
+    fixture.run([&]() -> async::task<void> {
+        const bool probed = co_await testkit::eventually_async(
+            20s, [&] { return fixture.in->check().last_work.has_value(); });
         CHECK(probed);
         // Well beyond three intervals without any event: the probes keep it ready.
-        const auto first = *f.in->check().last_work;
-        const bool later =
-            co_await testkit::eventually_async(20s, [&] { return *f.in->check().last_work - first > 4s; });
+        const auto first = *fixture.in->check().last_work;
+        const bool later = co_await testkit::eventually_async(
+            20s, [&] { return *fixture.in->check().last_work - first > 4s; });
         CHECK(later);
-        CHECK(f.in->check().ok);
+        CHECK(fixture.in->check().ok);
     });
     CHECK(handled == 0);
-    CHECK(testkit::eventually(30s, [&] { return f.count_waiting() == 0; }));
-    CHECK(f.depth(f.dead_queue_name()) == 0);
+    CHECK(testkit::eventually(30s, [&] { return fixture.count_waiting() == 0; }));
+    CHECK(fixture.depth(fixture.dead_queue_name()) == 0);
 }
 
 TEST_CASE("a queue whose handlers all hang is not ready, and ready again when they end")
 {
-    fixture f(one_queue(1));
-    f.settings.probe_interval = 1s;
+    fixture fixture(one_queue(1));
+    fixture.settings.probe_interval = 1s;
     int begun = 0;
     bool open = false;
-    f.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
+    fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         ++begun;
         co_await testkit::eventually_async(40s, [&] { return open; });
         co_return verdict::ack();
     });
-    f.run([&]() -> async::task<void> {
-        const bool ready = co_await testkit::eventually_async(30s, [&] { return f.in->check().ok; });
+    fixture.run([&]() -> async::task<void> {
+        const bool ready = co_await testkit::eventually_async(30s, [&] { return fixture.in->check().ok; });
         CHECK(ready);
-        co_await f.publish(make_messages(1, 1));
+        co_await fixture.publish(make_messages(1, 1));
         const bool hangs = co_await testkit::eventually_async(30s, [&] { return begun == 1; });
         CHECK(hangs);
-        const bool reported = co_await testkit::eventually_async(30s, [&] { return !f.in->check().ok; });
+        const bool reported =
+            co_await testkit::eventually_async(30s, [&] { return !fixture.in->check().ok; });
         CHECK(reported);
-        CHECK_THAT(f.in->check().detail, Catch::Contains("messages stopped arriving from queue " + f.name()));
+        CHECK_THAT(fixture.in->check().detail,
+            Catch::Contains("messages stopped arriving from queue " + fixture.name()));
         open = true;
-        const bool again = co_await testkit::eventually_async(30s, [&] { return f.in->check().ok; });
+        const bool again = co_await testkit::eventually_async(30s, [&] { return fixture.in->check().ok; });
         CHECK(again);
     });
 }
 
 TEST_CASE("a connection alone does not make a consumer ready if its queue was already stuck")
 {
-    fixture f(one_queue(1));
+    fixture fixture(one_queue(1));
     bool begun = false;
     bool open = false;
-    f.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
+    fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         begun = true;
         co_await testkit::eventually_async(40s, [&] { return open; });
         co_return verdict::ack();
     });
     const auto waiting = make_messages(1, 1);
-    copy c;
-    c.body = waiting[0].body;
-    c.message_id = waiting[0].message_id;
-    REQUIRE(f.inspect().publish(waiting[0].routing_key, c));
-    f.run([&]() -> async::task<void> {
+    copy outgoing;
+    outgoing.body = waiting[0].body;
+    outgoing.message_id = waiting[0].message_id;
+    REQUIRE(fixture.inspect().publish(waiting[0].routing_key, outgoing));
+    fixture.run([&]() -> async::task<void> {
         const bool hangs = co_await testkit::eventually_async(30s, [&] { return begun; });
         CHECK(hangs);
-        CHECK_FALSE(f.in->check().ok);
-        CHECK_THAT(f.in->check().detail, Catch::Contains("no messages received from queue " + f.name()));
+        CHECK_FALSE(fixture.in->check().ok);
+        CHECK_THAT(
+            fixture.in->check().detail, Catch::Contains("no messages received from queue " + fixture.name()));
         open = true;
-        const bool ready = co_await testkit::eventually_async(30s, [&] { return f.in->check().ok; });
+        const bool ready = co_await testkit::eventually_async(30s, [&] { return fixture.in->check().ok; });
         CHECK(ready);
     });
 }
@@ -126,13 +131,15 @@ TEST_CASE("a consumer is ready within a moment of its start")
     // would delay all.
     std::chrono::steady_clock::duration took = 1h;
     for (int start = 0; start < 10 && took >= 2s; ++start) {
-        fixture f;
-        f.set_handler([](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
-            co_return verdict::ack();
-        });
-        f.run([&]() -> async::task<void> {
+        fixture fixture;
+        fixture.set_handler(
+            [](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
+                co_return verdict::ack();
+            });
+        fixture.run([&]() -> async::task<void> {
             const auto began = std::chrono::steady_clock::now();
-            const bool ready = co_await testkit::eventually_async(30s, [&] { return f.in->check().ok; });
+            const bool ready =
+                co_await testkit::eventually_async(30s, [&] { return fixture.in->check().ok; });
             CHECK(ready);
             took = std::min(took, std::chrono::steady_clock::now() - began);
         });
@@ -143,56 +150,58 @@ TEST_CASE("a consumer is ready within a moment of its start")
 
 TEST_CASE("ready messages are counted per queue")
 {
-    fixture f(one_queue(1));
+    fixture fixture(one_queue(1));
     bool open = false;
-    f.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
+    fixture.set_handler([&](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         co_await testkit::eventually_async(40s, [&] { return open; });
         co_return verdict::ack();
     });
-    for (const auto& m : make_messages(1, 4)) {
-        copy c;
-        c.body = m.body;
-        c.message_id = m.message_id;
-        REQUIRE(f.inspect().publish(m.routing_key, c));
+    for (const auto& message : make_messages(1, 4)) {
+        copy outgoing;
+        outgoing.body = message.body;
+        outgoing.message_id = message.message_id;
+        REQUIRE(fixture.inspect().publish(message.routing_key, outgoing));
     }
-    auto& ready = metrics::get_gauge("coursegate_queue_ready", "", {{"queue", f.name()}});
-    f.run([&]() -> async::task<void> {
+    auto& ready = metrics::get_gauge("coursegate_queue_ready", "", {{"queue", fixture.name()}});
+    fixture.run([&]() -> async::task<void> {
         const bool sampled = co_await testkit::eventually_async(30s, [&] { return ready.value() >= 3; });
         CHECK(sampled);
         open = true;
-        const bool done = co_await testkit::eventually_async(30s, [&] { return f.depth(f.name()) == 0; });
+        const bool done =
+            co_await testkit::eventually_async(30s, [&] { return fixture.depth(fixture.name()) == 0; });
         CHECK(done);
     });
 }
 
 TEST_CASE("the health check reports a broker outage and its recovery")
 {
-    fixture f;
-    testkit::tcp_proxy proxy{f.broker.url()};
-    f.settings = via_proxy(proxy, f.settings);
-    f.settings.confirm_deadline = 5s; // what is published while the broker is gone waits for so long
-    f.set_handler([](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
+    fixture fixture;
+    testkit::tcp_proxy proxy{fixture.broker.url()};
+    fixture.settings = via_proxy(proxy, fixture.settings);
+    fixture.settings.confirm_deadline = 5s; // what is published while the broker is gone waits for so long
+    fixture.set_handler([](const events::lesson_passed&, events::message_context&) -> async::task<verdict> {
         co_return verdict::ack();
     });
-    f.run([&]() -> async::task<void> {
+    fixture.run([&]() -> async::task<void> {
         proxy.set_refusing(true);
         proxy.reset_connections();
-        const auto reports = [](const async::health& h) {
-            return h.detail.find("not connected") != std::string::npos;
+        const auto reports = [](const async::health& health) {
+            return health.detail.find("not connected") != std::string::npos;
         };
         const bool gone = co_await testkit::eventually_async(
-            20s, [&] { return reports(f.in->check()) && reports(f.out->check()); });
+            20s, [&] { return reports(fixture.in->check()) && reports(fixture.out->check()); });
         CHECK(gone);
-        CHECK_FALSE(f.in->check().ok);
-        CHECK_FALSE(f.out->check().ok);
-        const auto outcome = co_await f.out->publish(make_messages(1, 1));
+        CHECK_FALSE(fixture.in->check().ok);
+        CHECK_FALSE(fixture.out->check().ok);
+        const auto outcome = co_await fixture.out->publish(make_messages(1, 1));
         CHECK(outcome[0] == events::delivery::unknown);
         proxy.set_refusing(false);
-        const bool back =
-            co_await testkit::eventually_async(30s, [&] { return f.in->check().ok && f.out->check().ok; });
+        const bool back = co_await testkit::eventually_async(
+            30s, [&] { return fixture.in->check().ok && fixture.out->check().ok; });
         CHECK(back);
-        co_await f.publish(make_messages(1, 1));
-        const bool handled = co_await testkit::eventually_async(20s, [&] { return f.depth(f.name()) == 0; });
+        co_await fixture.publish(make_messages(1, 1));
+        const bool handled =
+            co_await testkit::eventually_async(20s, [&] { return fixture.depth(fixture.name()) == 0; });
         CHECK(handled);
     });
 }

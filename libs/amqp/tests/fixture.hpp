@@ -89,11 +89,11 @@ class fixture
 {
 public:
     explicit fixture(topology declared = one_queue())
-        : wanted(declared), broker(declared), settings(broker.settings())
+        : declared_topology(declared), broker(declared), settings(broker.settings())
     {}
 
     boost::asio::io_context loop;
-    topology wanted;
+    topology declared_topology;
     testkit::broker broker;
     amqp::settings settings; // what publisher and consumer get; a test may change it before run()
     events::subscriptions subscriptions;
@@ -113,11 +113,11 @@ public:
     void run(testkit::scenario body, std::chrono::milliseconds limit = 60s)
     {
         auto all = [this, &body]() -> async::task<void> {
-            out = std::make_unique<amqp::publisher>(loop.get_executor(), settings, wanted);
+            out = std::make_unique<amqp::publisher>(loop.get_executor(), settings, declared_topology);
             co_await out->start();
             if (!subscriptions.queues().empty()) {
-                in = std::make_unique<amqp::consumer>(loop.get_executor(), settings, wanted, subscriptions,
-                    *out, handled_callback{}, check_sender);
+                in = std::make_unique<amqp::consumer>(loop.get_executor(), settings, declared_topology,
+                    subscriptions, *out, handled_callback{}, check_sender);
                 co_await in->start();
             }
             std::exception_ptr failure;

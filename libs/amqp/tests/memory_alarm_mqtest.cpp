@@ -37,39 +37,40 @@ TEST_CASE("a memory alarm shows in the health check, confirms time out, and ever
         WARN("left out: TEST_RABBITMQCTL is not set");
         return;
     }
-    fixture f;
-    f.settings.confirm_deadline = 2s;
+    fixture fixture;
+    fixture.settings.confirm_deadline = 2s;
     std::multiset<std::string> handled;
-    f.set_handler(
+    fixture.set_handler(
         [&](const events::lesson_passed&, events::message_context& context) -> async::task<events::verdict> {
             handled.insert(context.message_id());
             co_return events::verdict::ack();
         });
-    f.run(
+    fixture.run(
         [&]() -> async::task<void> {
-            co_await f.publish(make_messages(1, 10));
+            co_await fixture.publish(make_messages(1, 10));
             auto waiting = make_messages(11, 500);
             {
                 const memory_alarm alarm;
-                const auto outcomes = co_await f.out->publish(waiting);
+                const auto outcomes = co_await fixture.out->publish(waiting);
                 CHECK(outcomes == std::vector<events::delivery>(500, events::delivery::unknown));
                 // The new connection is notified as soon as it publishes.
                 auto again = waiting;
                 bool named = false;
                 for (int round = 0; round < 10 && !named; ++round) {
-                    async::task_group gate{f.loop.get_executor()};
-                    gate.spawn(
-                        "publish", [&f, again]() -> async::task<void> { co_await f.out->publish(again); });
+                    async::task_group gate{fixture.loop.get_executor()};
+                    gate.spawn("publish",
+                        [&fixture, again]() -> async::task<void> { co_await fixture.out->publish(again); });
                     named = co_await testkit::eventually_async(3s, [&] {
-                        return f.out->check().detail.find("publishing blocked") != std::string::npos;
+                        return fixture.out->check().detail.find("publishing blocked") != std::string::npos;
                     });
                     co_await gate.close(false);
                 }
                 CHECK(named);
             }
-            const bool back = co_await testkit::eventually_async(30s, [&] { return f.out->check().ok; });
+            const bool back =
+                co_await testkit::eventually_async(30s, [&] { return fixture.out->check().ok; });
             CHECK(back);
-            co_await f.publish(waiting);
+            co_await fixture.publish(waiting);
             const bool all = co_await testkit::eventually_async(
                 30s, [&] { return std::set<std::string>(handled.begin(), handled.end()).size() == 510; });
             CHECK(all);

@@ -15,16 +15,16 @@ using outcomes = std::vector<events::delivery>;
 
 TEST_CASE("a published event is confirmed and arrives whole, with its properties")
 {
-    fixture f;
+    fixture fixture;
     const auto cause = events::cause{"chain-1", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"};
     const auto envelope = events::wrap("stepik-sync", lesson_passed_event(7), cause);
-    f.run([&]() -> async::task<void> {
+    fixture.run([&]() -> async::task<void> {
         std::vector<events::outgoing> one{message_of(envelope)};
-        co_await f.publish(one);
-        CHECK(f.out->check().ok);
-        CHECK(f.out->check().last_work.has_value());
+        co_await fixture.publish(one);
+        CHECK(fixture.out->check().ok);
+        CHECK(fixture.out->check().last_work.has_value());
     });
-    const auto arrived = f.inspect().drain(f.name(), 10);
+    const auto arrived = fixture.inspect().drain(fixture.name(), 10);
     REQUIRE(arrived.size() == 1);
     CHECK(arrived[0].message_id == base::to_string(envelope.id));
     CHECK(arrived[0].type == "lesson_passed");
@@ -36,135 +36,135 @@ TEST_CASE("a published event is confirmed and arrives whole, with its properties
 
 TEST_CASE("many messages in one call, more than one window: each has its outcome and is in the queue once")
 {
-    fixture f;
+    fixture fixture;
     constexpr int count = 2'500;
-    f.run([&]() -> async::task<void> { co_await f.publish(make_messages(1, count)); });
-    CHECK(testkit::eventually(30s, [&] { return f.depth(f.name()) == count; }));
+    fixture.run([&]() -> async::task<void> { co_await fixture.publish(make_messages(1, count)); });
+    CHECK(testkit::eventually(30s, [&] { return fixture.depth(fixture.name()) == count; }));
 }
 
 TEST_CASE("an event without subscribers counts as sent and is kept in the unrouted queue")
 {
-    fixture f;
-    f.run([&]() -> async::task<void> {
+    fixture fixture;
+    fixture.run([&]() -> async::task<void> {
         auto one = make_messages(1, 1);
         one[0].routing_key = "lesson_passed.v9";
-        co_await f.publish(one);
+        co_await fixture.publish(one);
     });
-    CHECK(f.depth(f.name()) == 0);
-    CHECK(f.inspect().drain(f.broker.prefix() + ".unrouted", 10).size() == 1);
+    CHECK(fixture.depth(fixture.name()) == 0);
+    CHECK(fixture.inspect().drain(fixture.broker.prefix() + ".unrouted", 10).size() == 1);
 }
 
 TEST_CASE("a copy for a queue that is not there is rejected; the messages around it are confirmed")
 {
-    fixture f;
-    f.run([&]() -> async::task<void> {
+    fixture fixture;
+    fixture.run([&]() -> async::task<void> {
         copy lost;
-        lost.queue = f.name("work.nowhere");
+        lost.queue = fixture.name("work.nowhere");
         lost.body = "{}";
         lost.message_id = "same-id";
         copy good = lost;
-        good.queue = f.name();
-        const auto before = co_await f.out->publish_copy(good);
-        const auto between = co_await f.out->publish_copy(lost);
-        const auto after = co_await f.out->publish_copy(good);
+        good.queue = fixture.name();
+        const auto before = co_await fixture.out->publish_copy(good);
+        const auto between = co_await fixture.out->publish_copy(lost);
+        const auto after = co_await fixture.out->publish_copy(good);
         CHECK(before == events::delivery::confirmed);
         CHECK(between == events::delivery::refused);
         CHECK(after == events::delivery::confirmed);
     });
-    CHECK(f.inspect().drain(f.name(), 10).size() == 2);
+    CHECK(fixture.inspect().drain(fixture.name(), 10).size() == 2);
 }
 
 TEST_CASE("a large body arrives whole")
 {
-    fixture f;
-    f.run([&]() -> async::task<void> {
+    fixture fixture;
+    fixture.run([&]() -> async::task<void> {
         copy big;
-        big.queue = f.name();
+        big.queue = fixture.name();
         big.body = std::string(3'000'000, 'x');
         big.message_id = "big";
-        const auto outcome = co_await f.out->publish_copy(big);
+        const auto outcome = co_await fixture.out->publish_copy(big);
         CHECK(outcome == events::delivery::confirmed);
     });
-    const auto arrived = f.inspect().drain(f.name(), 10);
+    const auto arrived = fixture.inspect().drain(fixture.name(), 10);
     REQUIRE(arrived.size() == 1);
     CHECK(arrived[0].body == std::string(3'000'000, 'x'));
 }
 
 TEST_CASE("stop waits for confirms in flight, and afterwards everything is unknown at once")
 {
-    fixture f;
-    f.run([&]() -> async::task<void> {
+    fixture fixture;
+    fixture.run([&]() -> async::task<void> {
         // Published in the background while stop() runs.
         auto done = std::make_shared<outcomes>();
-        async::task_group gate{f.loop.get_executor()};
-        gate.spawn("publish", [&f, done]() -> async::task<void> {
+        async::task_group gate{fixture.loop.get_executor()};
+        gate.spawn("publish", [&fixture, done]() -> async::task<void> {
             auto all = make_messages(1, 900);
-            *done = co_await f.out->publish(std::move(all));
+            *done = co_await fixture.out->publish(std::move(all));
         });
         co_await testkit::yield();
-        co_await f.out->stop();
+        co_await fixture.out->stop();
         co_await gate.close(false);
         CHECK(*done == outcomes(900, events::delivery::confirmed));
 
         auto late = make_messages(1, 2);
-        const auto refused = co_await f.out->publish(std::move(late));
+        const auto refused = co_await fixture.out->publish(std::move(late));
         CHECK(refused == outcomes(2, events::delivery::unknown));
-        CHECK_FALSE(f.out->check().ok);
+        CHECK_FALSE(fixture.out->check().ok);
     });
-    CHECK(testkit::eventually(30s, [&] { return f.depth(f.name()) == 900; }));
+    CHECK(testkit::eventually(30s, [&] { return fixture.depth(fixture.name()) == 900; }));
 }
 
 TEST_CASE("an empty batch has no outcomes")
 {
-    fixture f;
-    f.run([&]() -> async::task<void> {
+    fixture fixture;
+    fixture.run([&]() -> async::task<void> {
         std::vector<events::outgoing> none;
-        const auto outcome = co_await f.out->publish(none);
+        const auto outcome = co_await fixture.out->publish(none);
         CHECK(outcome.empty());
     });
 }
 
 TEST_CASE("an address that refuses is skipped for the next one")
 {
-    fixture f;
-    auto closed = f.settings.addresses[0];
+    fixture fixture;
+    auto closed = fixture.settings.addresses[0];
     closed.port = 1; // nobody listens on tcpmux
-    f.settings.addresses.insert(f.settings.addresses.begin(), closed);
-    f.run([&]() -> async::task<void> { co_await f.publish(make_messages(1, 3)); });
-    CHECK(testkit::eventually(30s, [&] { return f.depth(f.name()) == 3; }));
+    fixture.settings.addresses.insert(fixture.settings.addresses.begin(), closed);
+    fixture.run([&]() -> async::task<void> { co_await fixture.publish(make_messages(1, 3)); });
+    CHECK(testkit::eventually(30s, [&] { return fixture.depth(fixture.name()) == 3; }));
 }
 
 TEST_CASE("two unresponsive addresses do not prevent trying the third")
 {
-    fixture f;
-    testkit::tcp_proxy silent{f.broker.url()};
+    fixture fixture;
+    testkit::tcp_proxy silent{fixture.broker.url()};
     silent.pause();
-    auto deaf = f.settings.addresses[0];
+    auto deaf = fixture.settings.addresses[0];
     deaf.host = "127.0.0.1";
     deaf.port = silent.port();
-    f.settings.addresses.insert(f.settings.addresses.begin(), 2, deaf);
-    f.settings.connect_timeout = 1s;
-    f.run([&]() -> async::task<void> { co_await f.publish(make_messages(1, 1)); });
-    CHECK(testkit::eventually(30s, [&] { return f.depth(f.name()) == 1; }));
+    fixture.settings.addresses.insert(fixture.settings.addresses.begin(), 2, deaf);
+    fixture.settings.connect_timeout = 1s;
+    fixture.run([&]() -> async::task<void> { co_await fixture.publish(make_messages(1, 1)); });
+    CHECK(testkit::eventually(30s, [&] { return fixture.depth(fixture.name()) == 1; }));
 }
 
 TEST_CASE("at the start, a missing broker is an outage, and a wrong password a wrong setting")
 {
-    fixture f;
+    fixture fixture;
     boost::asio::io_context loop;
-    f.settings.connect_timeout = 3s; // start() waits twice as long
-    auto deaf = f.settings;
+    fixture.settings.connect_timeout = 3s; // start() waits twice as long
+    auto deaf = fixture.settings;
     deaf.addresses[0].port = 1; // nobody listens on tcpmux
-    auto locked = f.settings;
+    auto locked = fixture.settings;
     locked.addresses[0].password = base::secret("hush-hush");
-    publisher no_broker{loop.get_executor(), deaf, f.wanted};
-    publisher no_entry{loop.get_executor(), locked, f.wanted};
+    publisher no_broker{loop.get_executor(), deaf, fixture.declared_topology};
+    publisher no_entry{loop.get_executor(), locked, fixture.declared_topology};
 
     // Both at once: each waits for its first connection as long as it may.
     std::string why_deaf, why_locked;
-    const auto start = [](publisher& p, std::string& why) -> async::task<void> {
+    const auto start = [](publisher& target, std::string& why) -> async::task<void> {
         try {
-            co_await p.start();
+            co_await target.start();
         }
         catch (const base::dependency_down& e) {
             why = std::string("outage: ") + e.what();
@@ -188,9 +188,9 @@ TEST_CASE("at the start, a missing broker is an outage, and a wrong password a w
 
 TEST_CASE("a queue that exists with other arguments is rejected by name")
 {
-    fixture f;
-    auto other = f.wanted;
+    fixture fixture;
+    auto other = fixture.declared_topology;
     other.queues[0].name = "work.retry.1s"; // declared by the fixture as a retry queue
-    CHECK_THROWS_WITH(declare_topology(f.settings, other), Catch::Contains("work.retry.1s"));
-    delete_topology(f.settings, other);
+    CHECK_THROWS_WITH(declare_topology(fixture.settings, other), Catch::Contains("work.retry.1s"));
+    delete_topology(fixture.settings, other);
 }

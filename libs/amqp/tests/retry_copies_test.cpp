@@ -12,37 +12,37 @@ namespace {
 
 amqp::message lesson_passed_message()
 {
-    amqp::message m;
-    m.body = "{}";
-    m.props.message_id = "id-1";
-    m.props.type = "lesson_passed";
-    m.props.content_type = "application/cloudevents+json";
-    m.props.correlation_id = "chain-1";
-    m.props.user_id = "stepik-sync";
-    m.props.headers["traceparent"] = "00-trace";
-    return m;
+    amqp::message message;
+    message.body = "{}";
+    message.props.message_id = "id-1";
+    message.props.type = "lesson_passed";
+    message.props.content_type = "application/cloudevents+json";
+    message.props.correlation_id = "chain-1";
+    message.props.user_id = "stepik-sync";
+    message.props.headers["traceparent"] = "00-trace";
+    return message;
 }
 
-amqp::message as_received(const amqp::copy& c, const std::string& user)
+amqp::message as_received(const amqp::copy& copy, const std::string& user)
 {
-    amqp::message m;
-    m.body = c.body;
-    m.props.message_id = c.message_id;
-    m.props.type = c.type;
-    m.props.content_type = c.content_type;
-    m.props.correlation_id = c.correlation_id;
-    m.props.headers = c.headers;
-    m.props.user_id = user;
-    return m;
+    amqp::message message;
+    message.body = copy.body;
+    message.props.message_id = copy.message_id;
+    message.props.type = copy.type;
+    message.props.content_type = copy.content_type;
+    message.props.correlation_id = copy.correlation_id;
+    message.props.headers = copy.headers;
+    message.props.user_id = user;
+    return message;
 }
 
 amqp::failure make_failure(const std::string& error)
 {
-    amqp::failure f;
-    f.handler = "boomstream_grant.on_lesson_passed";
-    f.error = error;
-    f.at = *base::parse_iso8601("2026-01-02T03:04:05Z");
-    return f;
+    amqp::failure failure;
+    failure.handler = "boomstream_grant.on_lesson_passed";
+    failure.error = error;
+    failure.at = *base::parse_iso8601("2026-01-02T03:04:05Z");
+    return failure;
 }
 
 } // namespace
@@ -69,27 +69,27 @@ TEST_CASE("the pause grows with each attempt")
 
 TEST_CASE("attempts are counted by our own header, and nonsense in it counts as none")
 {
-    amqp::properties p;
-    CHECK(amqp::attempt_of(p) == 1);
-    p.headers["x-attempts"] = "3";
-    CHECK(amqp::attempt_of(p) == 4);
+    amqp::properties properties;
+    CHECK(amqp::attempt_of(properties) == 1);
+    properties.headers["x-attempts"] = "3";
+    CHECK(amqp::attempt_of(properties) == 4);
     for (const auto* const nonsense : {"", "-1", "x", "3x", "99999999999999"}) {
-        p.headers["x-attempts"] = nonsense;
-        CHECK(amqp::attempt_of(p) == 1);
+        properties.headers["x-attempts"] = nonsense;
+        CHECK(amqp::attempt_of(properties) == 1);
     }
 }
 
 TEST_CASE("a retried message keeps who sent it and how it failed first, however often it is copied")
 {
     const auto original = lesson_passed_message();
-    auto c = amqp::retry_copy(original, "p.q", 1s, 1, make_failure("first"));
-    CHECK(c.queue == "p.q.retry.1s");
-    CHECK(c.body == original.body);
-    CHECK(c.message_id == "id-1");
-    CHECK(c.correlation_id == "chain-1");
-    CHECK(c.headers.at("x-attempts") == "1");
+    auto copy = amqp::retry_copy(original, "p.q", 1s, 1, make_failure("first"));
+    CHECK(copy.queue == "p.q.retry.1s");
+    CHECK(copy.body == original.body);
+    CHECK(copy.message_id == "id-1");
+    CHECK(copy.correlation_id == "chain-1");
+    CHECK(copy.headers.at("x-attempts") == "1");
 
-    auto again = as_received(c, "boomstream-grant");
+    auto again = as_received(copy, "boomstream-grant");
     again.props.headers["x-death"] = "[{}]";
     again.props.headers["x-first-death-queue"] = "p.q.retry.1s";
     again.props.headers["x-delivery-count"] = "2";

@@ -18,22 +18,22 @@ std::string env_or_empty(const char* name)
 }
 
 // The plain broker's fixture, its publisher and consumer through TLS. False: there is no TLS listener to talk to.
-bool use_tls(fixture& f)
+bool use_tls(fixture& fixture)
 {
     const auto url = env_or_empty("TEST_AMQPS_URL");
-    f.settings.ca_file = env_or_empty("TEST_AMQP_CA_FILE");
-    if (url.empty() || f.settings.ca_file.empty()) {
+    fixture.settings.ca_file = env_or_empty("TEST_AMQP_CA_FILE");
+    if (url.empty() || fixture.settings.ca_file.empty()) {
         WARN("left out: TEST_AMQPS_URL and TEST_AMQP_CA_FILE are not set");
         return false;
     }
-    f.settings.addresses = parse_addresses(base::secret(url));
+    fixture.settings.addresses = parse_addresses(base::secret(url));
     return true;
 }
 
-std::string rejection_of(const settings& s)
+std::string rejection_of(const settings& options)
 {
     try {
-        declare_topology(s, topology{});
+        declare_topology(options, topology{});
     }
     catch (const base::dependency_down& e) {
         return e.what();
@@ -45,66 +45,67 @@ std::string rejection_of(const settings& s)
 
 TEST_CASE("over TLS everything works as without: many messages, large ones, both directions")
 {
-    fixture f;
-    if (!use_tls(f))
+    fixture fixture;
+    if (!use_tls(fixture))
         return;
     std::size_t handled = 0;
     std::size_t bytes = 0;
-    f.set_handler(
+    fixture.set_handler(
         [&](const events::lesson_passed&, events::message_context& context) -> async::task<events::verdict> {
             ++handled;
             bytes += context.envelope.data.size();
             co_return events::verdict::ack();
         });
-    f.run([&]() -> async::task<void> {
-        co_await f.publish(make_messages(1, 1'500));
+    fixture.run([&]() -> async::task<void> {
+        co_await fixture.publish(make_messages(1, 1'500));
         auto big = make_messages(1, 1);
         big[0].body.insert(big[0].body.rfind('}') - 1, ",\"note\":\"" + std::string(500'000, 'x') + "\"");
-        co_await f.publish(big);
+        co_await fixture.publish(big);
         const bool all = co_await testkit::eventually_async(30s, [&] { return handled == 1'501; });
         CHECK(all);
     });
     CHECK(bytes > 500'000);
-    CHECK(testkit::eventually(30s, [&] { return f.count_waiting() == 0; }));
+    CHECK(testkit::eventually(30s, [&] { return fixture.count_waiting() == 0; }));
 }
 
 TEST_CASE("a certificate from an unknown CA is rejected with an explanation")
 {
-    fixture f;
-    if (!use_tls(f))
+    fixture fixture;
+    if (!use_tls(fixture))
         return;
-    f.settings.ca_file.clear(); // the system's authorities don't know the test authority
-    CHECK_THAT(rejection_of(f.settings), Catch::Contains("not trusted"));
+    fixture.settings.ca_file.clear(); // the system's authorities don't know the test authority
+    CHECK_THAT(rejection_of(fixture.settings), Catch::Contains("not trusted"));
 }
 
 TEST_CASE("a certificate for another name is rejected")
 {
-    fixture f;
-    if (!use_tls(f))
+    fixture fixture;
+    if (!use_tls(fixture))
         return;
-    f.settings.addresses[0].host = "127.0.0.2"; // the same broker, but not in its certificate
-    const auto why = rejection_of(f.settings);
+    fixture.settings.addresses[0].host = "127.0.0.2"; // the same broker, but not in its certificate
+    const auto why = rejection_of(fixture.settings);
     CHECK_THAT(why, Catch::Contains("not trusted") || Catch::Contains("is unreachable"));
     CHECK(why != "connected");
 }
 
 TEST_CASE("a file that holds no certificates is named")
 {
-    fixture f;
-    if (!use_tls(f))
+    fixture fixture;
+    if (!use_tls(fixture))
         return;
-    const auto file = std::filesystem::temp_directory_path() / ("not-a-ca-" + f.broker.prefix() + ".pem");
+    const auto file =
+        std::filesystem::temp_directory_path() / ("not-a-ca-" + fixture.broker.prefix() + ".pem");
     std::ofstream(file) << "hello";
-    f.settings.ca_file = file;
-    CHECK_THAT(rejection_of(f.settings), Catch::Contains(file.filename().string()));
+    fixture.settings.ca_file = file;
+    CHECK_THAT(rejection_of(fixture.settings), Catch::Contains(file.filename().string()));
     std::filesystem::remove(file);
 }
 
 TEST_CASE("TLS to the plain port fails with an error instead of hanging")
 {
-    fixture f;
-    if (!use_tls(f))
+    fixture fixture;
+    if (!use_tls(fixture))
         return;
-    f.settings.addresses[0].port = f.broker.settings().addresses[0].port;
-    CHECK(rejection_of(f.settings) != "connected");
+    fixture.settings.addresses[0].port = fixture.broker.settings().addresses[0].port;
+    CHECK(rejection_of(fixture.settings) != "connected");
 }

@@ -10,28 +10,28 @@ using namespace coursegate::amqp;
 namespace {
 
 // What an operator does to the broker manually.
-std::unique_ptr<connection> operator_connection(const fixture& f)
+std::unique_ptr<connection> operator_connection(const fixture& fixture)
 {
-    return connect_to_any(f.broker.settings(), "by hand");
+    return connect_to_any(fixture.broker.settings(), "by hand");
 }
 
-void remove_binding(const fixture& f, const std::string& binding)
+void remove_binding(const fixture& fixture, const std::string& binding)
 {
-    operator_connection(f)->unbind(f.name(), listeners_exchange(f.broker.prefix()), "",
-        binding_headers(f.wanted.queues.front(), binding));
+    operator_connection(fixture)->unbind(fixture.name(), listeners_exchange(fixture.broker.prefix()), "",
+        binding_headers(fixture.declared_topology.queues.front(), binding));
 }
 
 } // namespace
 
 TEST_CASE("deleted queues and exchanges are reported and restored")
 {
-    fixture f;
-    topology_guard care(f.broker.settings(), f.wanted);
+    fixture fixture;
+    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
     CHECK(care.find_missing().empty());
-    const auto listeners = listeners_exchange(f.broker.prefix());
-    operator_connection(f)->delete_exchange(listeners);
-    operator_connection(f)->delete_queue(f.dead_queue_name());
-    CHECK(care.find_missing() == std::vector<std::string>{listeners, f.dead_queue_name()});
+    const auto listeners = listeners_exchange(fixture.broker.prefix());
+    operator_connection(fixture)->delete_exchange(listeners);
+    operator_connection(fixture)->delete_queue(fixture.dead_queue_name());
+    CHECK(care.find_missing() == std::vector<std::string>{listeners, fixture.dead_queue_name()});
     CHECK(care.find_missing(topology_guard::scope::event_path) == std::vector<std::string>{listeners});
     care.restore();
     CHECK(care.find_missing().empty());
@@ -39,62 +39,65 @@ TEST_CASE("deleted queues and exchanges are reported and restored")
 
 TEST_CASE("an unrouted event is republished once, and one without subscribers stays")
 {
-    fixture f;
-    topology_guard care(f.broker.settings(), f.wanted);
-    f.run([&]() -> async::task<void> {
-        operator_connection(f)->delete_exchange(listeners_exchange(f.broker.prefix()));
-        co_await f.publish(make_messages(1, 3));
+    fixture fixture;
+    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    fixture.run([&]() -> async::task<void> {
+        operator_connection(fixture)->delete_exchange(listeners_exchange(fixture.broker.prefix()));
+        co_await fixture.publish(make_messages(1, 3));
         auto strange = make_messages(4, 1);
         strange[0].routing_key = "lesson_passed.v9";
-        co_await f.publish(strange);
+        co_await fixture.publish(strange);
     });
-    const auto unrouted = f.broker.prefix() + ".unrouted";
-    CHECK(testkit::eventually(30s, [&] { return f.depth(unrouted) == 4; }));
+    const auto unrouted = fixture.broker.prefix() + ".unrouted";
+    CHECK(testkit::eventually(30s, [&] { return fixture.depth(unrouted) == 4; }));
     care.restore();
     CHECK(care.find_missing().empty());
     CHECK(care.republish_unrouted() == 3);
-    CHECK(f.count_waiting() == 3);
-    CHECK(testkit::eventually(10s, [&] { return f.depth(unrouted) == 1; }));
+    CHECK(fixture.count_waiting() == 3);
+    CHECK(testkit::eventually(10s, [&] { return fixture.depth(unrouted) == 1; }));
     CHECK(care.republish_unrouted() == 0);
 }
 
 TEST_CASE("events are held while a queue is restored")
 {
-    fixture f;
-    topology_guard care(f.broker.settings(), f.wanted);
-    operator_connection(f)->delete_queue(f.name());
+    fixture fixture;
+    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    operator_connection(fixture)->delete_queue(fixture.name());
     care.divert_events();
-    f.run([&]() -> async::task<void> { co_await f.publish(make_messages(1, 2)); });
+    fixture.run([&]() -> async::task<void> { co_await fixture.publish(make_messages(1, 2)); });
     care.restore();
     CHECK(care.republish_unrouted() >= 2); // the publisher was told to send again what it had sent by then
-    CHECK(f.count_waiting() == 2);
+    CHECK(fixture.count_waiting() == 2);
 }
 
 TEST_CASE("a removed binding fails the consumer's health check, loses no event, and is restored")
 {
-    fixture f;
+    fixture fixture;
     std::vector<std::int64_t> handled;
-    f.set_handler(
-        [&](const events::lesson_passed& e, events::message_context&) -> async::task<events::verdict> {
-            handled.push_back(e.lesson_id);
+    fixture.set_handler(
+        [&](const events::lesson_passed& event, events::message_context&) -> async::task<events::verdict> {
+            handled.push_back(event.lesson_id);
             co_return events::verdict::ack();
         });
-    topology_guard care(f.broker.settings(), f.wanted);
-    f.run([&]() -> async::task<void> {
+    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    fixture.run([&]() -> async::task<void> {
         for (const auto* const binding : queue_binding_ids) {
             INFO("binding " << binding);
-            const bool ready = co_await testkit::eventually_async(20s, [&] { return f.in->check().ok; });
+            const bool ready =
+                co_await testkit::eventually_async(20s, [&] { return fixture.in->check().ok; });
             CHECK(ready);
             CHECK(care.find_unbound().empty());
-            remove_binding(f, binding);
-            co_await f.publish(make_messages(std::ssize(handled) + 1, 2));
-            const bool reported = co_await testkit::eventually_async(20s, [&] { return !f.in->check().ok; });
+            remove_binding(fixture, binding);
+            co_await fixture.publish(make_messages(std::ssize(handled) + 1, 2));
+            const bool reported =
+                co_await testkit::eventually_async(20s, [&] { return !fixture.in->check().ok; });
             CHECK(reported);
-            CHECK_THAT(f.in->check().detail, Catch::Contains(f.name() + " is missing a binding"));
-            CHECK(testkit::eventually(10s, [&] { return care.find_unbound() == std::vector{f.name()}; }));
+            CHECK_THAT(fixture.in->check().detail, Catch::Contains(fixture.name() + " is missing a binding"));
+            CHECK(
+                testkit::eventually(10s, [&] { return care.find_unbound() == std::vector{fixture.name()}; }));
             care.restore();
         }
-        const bool again = co_await testkit::eventually_async(20s, [&] { return f.in->check().ok; });
+        const bool again = co_await testkit::eventually_async(20s, [&] { return fixture.in->check().ok; });
         CHECK(again);
     });
     CHECK(handled == std::vector<std::int64_t>{1, 2, 3, 4});
@@ -102,11 +105,11 @@ TEST_CASE("a removed binding fails the consumer's health check, loses no event, 
 
 TEST_CASE("the probes of one check share a connection")
 {
-    auto wanted = one_queue();
-    wanted.queues.push_back(test_queue("second"));
-    fixture f(wanted);
-    testkit::tcp_proxy proxy{f.broker.url()};
-    topology_guard care(via_proxy(proxy, f.broker.settings()), f.wanted);
+    auto declared_topology = one_queue();
+    declared_topology.queues.push_back(test_queue("second"));
+    fixture fixture(declared_topology);
+    testkit::tcp_proxy proxy{fixture.broker.url()};
+    topology_guard care(via_proxy(proxy, fixture.broker.settings()), fixture.declared_topology);
     const auto before = proxy.accepted_connections();
     CHECK(care.find_unbound().empty());
     CHECK(proxy.accepted_connections() - before == 1);
@@ -116,63 +119,63 @@ TEST_CASE("events are held back for a queue that has lost both bindings")
 {
     auto two = one_queue();
     two.queues.push_back(test_queue("log"));
-    fixture f(two);
-    topology_guard care(f.broker.settings(), f.wanted);
+    fixture fixture(two);
+    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
     for (const auto* const binding : queue_binding_ids)
-        remove_binding(f, binding);
-    CHECK(care.find_unbound() == std::vector{f.name()});
-    f.run([&]() -> async::task<void> { co_await f.publish(make_messages(1, 2)); });
-    CHECK(f.count_waiting() == 0);
+        remove_binding(fixture, binding);
+    CHECK(care.find_unbound() == std::vector{fixture.name()});
+    fixture.run([&]() -> async::task<void> { co_await fixture.publish(make_messages(1, 2)); });
+    CHECK(fixture.count_waiting() == 0);
     care.restore();
     CHECK(care.republish_unrouted() >= 2); // the publisher was told to send again what it had sent by then
-    CHECK(f.count_waiting() == 2);
-    CHECK(f.count_waiting("log") == 2);
+    CHECK(fixture.count_waiting() == 2);
+    CHECK(fixture.count_waiting("log") == 2);
 }
 
 TEST_CASE("a queue with a backlog that loses both bindings is noticed while somebody reads it")
 {
-    fixture f(one_queue(1));
+    fixture fixture(one_queue(1));
     bool open = false;
-    f.set_handler(
+    fixture.set_handler(
         [&](const events::lesson_passed&, events::message_context&) -> async::task<events::verdict> {
             co_await testkit::eventually_async(40s, [&] { return open; });
             co_return events::verdict::ack();
         });
-    topology_guard care(f.broker.settings(), f.wanted);
-    f.run([&]() -> async::task<void> {
-        co_await f.publish(make_messages(1, 3));
+    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    fixture.run([&]() -> async::task<void> {
+        co_await fixture.publish(make_messages(1, 3));
         for (const auto* const binding : queue_binding_ids)
-            remove_binding(f, binding);
-        CHECK(f.depth(f.name()) > 0);
-        CHECK(care.find_unbound() == std::vector{f.name()});
+            remove_binding(fixture, binding);
+        CHECK(fixture.depth(fixture.name()) > 0);
+        CHECK(care.find_unbound() == std::vector{fixture.name()});
         open = true;
     });
 }
 
 TEST_CASE("a queue with a backlog and no reader is probed once, and is bound again without probes")
 {
-    fixture f;
-    topology_guard care(f.broker.settings(), f.wanted);
+    fixture fixture;
+    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
     const auto lose_bindings = [&] {
         for (const auto* const binding : queue_binding_ids)
-            remove_binding(f, binding);
+            remove_binding(fixture, binding);
     };
-    f.run([&]() -> async::task<void> {
-        co_await f.publish(make_messages(1, 1));
-        CHECK(testkit::eventually(10s, [&] { return f.depth(f.name()) == 1; }));
+    fixture.run([&]() -> async::task<void> {
+        co_await fixture.publish(make_messages(1, 1));
+        CHECK(testkit::eventually(10s, [&] { return fixture.depth(fixture.name()) == 1; }));
         lose_bindings();
-        CHECK(care.find_unbound() == std::vector{f.name()});
+        CHECK(care.find_unbound() == std::vector{fixture.name()});
         care.restore();
     });
     lose_bindings();
     CHECK(care.find_unbound().empty());
     care.rebind_unconsumed();
-    topology_guard another(f.broker.settings(), f.wanted);
+    topology_guard another(fixture.broker.settings(), fixture.declared_topology);
     CHECK(another.find_unbound().empty());
 
-    operator_connection(f)->delete_queue(f.name());
+    operator_connection(fixture)->delete_queue(fixture.name());
     care.rebind_unconsumed();
-    CHECK(care.find_missing() == std::vector{f.name()});
+    CHECK(care.find_missing() == std::vector{fixture.name()});
     care.restore();
 }
 
@@ -180,16 +183,17 @@ TEST_CASE("events that a queue misses before its lost bindings are detected are 
 {
     auto two = one_queue();
     two.queues.push_back(test_queue("log"));
-    fixture f(two);
-    topology_guard care(f.broker.settings(), f.wanted);
-    f.run([&]() -> async::task<void> {
+    fixture fixture(two);
+    topology_guard care(fixture.broker.settings(), fixture.declared_topology);
+    fixture.run([&]() -> async::task<void> {
         for (const auto* const binding : queue_binding_ids)
-            remove_binding(f, binding);
-        co_await f.publish(make_messages(1, 3));
-        CHECK(f.count_waiting() == 0);
-        CHECK(care.find_unbound() == std::vector{f.name()});
+            remove_binding(fixture, binding);
+        co_await fixture.publish(make_messages(1, 3));
+        CHECK(fixture.count_waiting() == 0);
+        CHECK(care.find_unbound() == std::vector{fixture.name()});
         care.restore();
-        const bool came = co_await testkit::eventually_async(20s, [&] { return f.count_waiting() == 3; });
-        CHECK(came);
+        const bool has_happened =
+            co_await testkit::eventually_async(20s, [&] { return fixture.count_waiting() == 3; });
+        CHECK(has_happened);
     });
 }

@@ -57,10 +57,10 @@ health loop::check() const
 task<void> loop::run()
 {
     while (!is_stopping_) {
-        std::chrono::microseconds rest{0};
+        std::chrono::microseconds pause{0};
         bool is_good = false;
         try {
-            rest = co_await step_();
+            pause = co_await step_();
             is_good = true;
         }
         catch (const std::exception& error) {
@@ -75,11 +75,11 @@ task<void> loop::run()
         failure_.clear();
         pause_.reset();
         last_work_ = base::now();
-        rest = std::min(rest, max_sleep);
-        due_ = steady::now() + rest;
+        pause = std::min(pause, max_sleep);
+        due_ = steady::now() + pause;
         was_woken_ = true;
-        if (rest.count() > 0)
-            was_woken_ = co_await woken_->wait_for(rest);
+        if (pause.count() > 0)
+            was_woken_ = co_await woken_->wait_for(pause);
         due_ = std::min(due_, steady::now());
     }
 }
@@ -91,13 +91,13 @@ void loop::record_failure(const std::exception& error)
     metrics::get_counter(
         "coursegate_loop_failures_total", "Loop iterations that ended with an exception", {{"loop", name_}})
         .increment();
-    const std::string what = error.what();
+    const std::string message = error.what();
     const bool is_away = dynamic_cast<const base::dependency_down*>(&error) != nullptr;
-    if (failure_.empty() || (!is_away && failure_ != what))
+    if (failure_.empty() || (!is_away && failure_ != message))
         log::write(is_away ? log::level::warning : log::level::error,
             is_away ? "loop is waiting for an unavailable dependency" : "loop iteration failed",
-            {{"loop", name_}, {"error", what}});
-    failure_ = what.empty() ? "no reason given" : what;
+            {{"loop", name_}, {"error", message}});
+    failure_ = message.empty() ? "no reason given" : message;
 }
 
 task<void> loop::wait_for_next_step()
@@ -115,23 +115,23 @@ loop& loops::add(std::string name, loop::step body)
 
 task<void> loops::start()
 {
-    for (auto& one : all_)
-        co_await one.start();
+    for (auto& loop : all_)
+        co_await loop.start();
 }
 
 task<void> loops::stop()
 {
-    for (auto& one : all_) // no loop starts a step while another loop is stopping
-        one.is_stopping_ = true;
-    for (auto& one : all_)
-        co_await one.stop();
+    for (auto& loop : all_) // no loop starts a step while another loop is stopping
+        loop.is_stopping_ = true;
+    for (auto& loop : all_)
+        co_await loop.stop();
 }
 
 health loops::check() const
 {
     health out;
-    for (const auto& one : all_) {
-        auto now = one.check();
+    for (const auto& loop : all_) {
+        auto now = loop.check();
         if (!now.ok && out.ok) {
             out.ok = false;
             out.detail = std::move(now.detail);

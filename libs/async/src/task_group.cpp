@@ -50,21 +50,21 @@ struct task_group::impl
 
     void log_failure(const entry& child, const std::exception_ptr& failure) const
     {
-        std::string what = "unknown exception type";
+        std::string message = "unknown exception type";
         try {
             std::rethrow_exception(failure);
         }
         catch (const std::exception& caught) {
             if (cancelled && is_cancellation(caught))
                 return; // the expected end after a cancellation
-            what = caught.what();
+            message = caught.what();
         }
         catch (...) {
         }
         metrics::get_counter("coursegate_background_failures_total",
             "Background coroutines that ended with an exception", {{"name", child.name}})
             .increment();
-        log::error("background task failed", {{"name", child.name}, {"error", what}});
+        log::error("background task failed", {{"name", child.name}, {"error", message}});
     }
 };
 

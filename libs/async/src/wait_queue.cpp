@@ -36,11 +36,11 @@ task<wait_queue::grant> wait_queue::wait(
     co_return grant(me.granted); // a copy: ~waiter looks at it
 }
 
-void wait_queue::wake_first(grant what)
+void wait_queue::wake_first(grant granted)
 {
     auto* const first = waiters_.front();
     waiters_.pop_front();
-    first->granted = std::move(what);
+    first->granted = std::move(granted);
     first->timer.cancel();
 }
 

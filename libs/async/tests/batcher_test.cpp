@@ -36,15 +36,15 @@ struct batch_fixture
                           options)
     {}
 
-    void submit(int n)
+    void submit(int item)
     {
-        people.spawn("somebody", [this, n]() -> async::task<void> {
+        people.spawn("somebody", [this, item]() -> async::task<void> {
             try {
-                co_await batcher.add(n);
-                served.push_back(n);
+                co_await batcher.add(item);
+                served.push_back(item);
             }
             catch (const std::runtime_error&) {
-                refused.push_back(n);
+                refused.push_back(item);
             }
         });
     }
@@ -64,15 +64,15 @@ TEST_CASE("items added during a batch go into the next one, and no batch exceeds
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         const auto ex = co_await async::this_executor();
-        batch_fixture c{ex, 3, {}};
+        batch_fixture fixture{ex, 3, {}};
         for (int i = 0; i < 6; ++i)
-            c.submit(i);
+            fixture.submit(i);
         co_await testkit::yield();
-        c.may_end = true;
-        co_await c.people.close(false);
-        CHECK(c.begun == batches{{0}, {1, 2, 3}, {4, 5}});
-        CHECK(c.served.size() == 6);
-        CHECK(c.max_running == 1);
+        fixture.may_end = true;
+        co_await fixture.people.close(false);
+        CHECK(fixture.begun == batches{{0}, {1, 2, 3}, {4, 5}});
+        CHECK(fixture.served.size() == 6);
+        CHECK(fixture.max_running == 1);
     });
 }
 
@@ -81,22 +81,22 @@ TEST_CASE("batches run concurrently up to the limit, and every item is in one of
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         const auto ex = co_await async::this_executor();
-        batch_fixture c{ex, 4, {.concurrency = 2}};
+        batch_fixture fixture{ex, 4, {.concurrency = 2}};
         for (int i = 0; i < 50; ++i)
-            c.submit(i);
+            fixture.submit(i);
         co_await testkit::yield();
-        c.may_end = true;
-        co_await c.people.close(false);
-        CHECK(c.max_running == 2);
+        fixture.may_end = true;
+        co_await fixture.people.close(false);
+        CHECK(fixture.max_running == 2);
         std::vector<int> all;
-        for (const auto& b : c.begun) {
+        for (const auto& b : fixture.begun) {
             CHECK(b.size() <= 4);
             all.insert(all.end(), b.begin(), b.end());
         }
         std::sort(all.begin(), all.end());
         CHECK(all.size() == 50);
         CHECK(std::adjacent_find(all.begin(), all.end()) == all.end());
-        CHECK(c.served.size() == 50);
+        CHECK(fixture.served.size() == 50);
     });
 }
 
@@ -105,16 +105,16 @@ TEST_CASE("an exception in a batch reaches only the callers in that batch")
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         const auto ex = co_await async::this_executor();
-        batch_fixture c{ex, 3, {}};
-        c.unlucky = 1;
+        batch_fixture fixture{ex, 3, {}};
+        fixture.unlucky = 1;
         for (int i = 0; i < 6; ++i)
-            c.submit(i);
+            fixture.submit(i);
         co_await testkit::yield();
-        c.may_end = true;
-        co_await c.people.close(false);
-        std::sort(c.refused.begin(), c.refused.end());
-        CHECK(c.refused == std::vector{1, 2, 3});
-        CHECK(c.served.size() == 3);
+        fixture.may_end = true;
+        co_await fixture.people.close(false);
+        std::sort(fixture.refused.begin(), fixture.refused.end());
+        CHECK(fixture.refused == std::vector{1, 2, 3});
+        CHECK(fixture.served.size() == 3);
     });
 }
 
@@ -123,20 +123,21 @@ TEST_CASE("a caller that is cancelled while waiting is skipped, and the others a
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         const auto ex = co_await async::this_executor();
-        batch_fixture c{ex, 3, {}};
-        c.submit(0);
+        batch_fixture fixture{ex, 3, {}};
+        fixture.submit(0);
         co_await testkit::yield();
         {
             async::task_group impatient{co_await async::this_executor()};
-            impatient.spawn("impatient", [&c]() -> async::task<void> { co_await c.batcher.add(9); });
+            impatient.spawn(
+                "impatient", [&fixture]() -> async::task<void> { co_await fixture.batcher.add(9); });
             co_await testkit::yield();
             co_await impatient.close();
         }
-        c.submit(1);
+        fixture.submit(1);
         co_await testkit::yield();
-        c.may_end = true;
-        co_await c.people.close(false);
-        CHECK(c.begun == batches{{0}, {1}});
+        fixture.may_end = true;
+        co_await fixture.people.close(false);
+        CHECK(fixture.begun == batches{{0}, {1}});
     });
 }
 
@@ -145,12 +146,12 @@ TEST_CASE("with a pause the first caller waits for the others")
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
         const auto ex = co_await async::this_executor();
-        batch_fixture c{ex, 3, {.pause = 20ms}};
+        batch_fixture fixture{ex, 3, {.pause = 20ms}};
         for (int i = 0; i < 6; ++i)
-            c.submit(i);
-        c.may_end = true;
-        co_await c.people.close(false);
-        CHECK(c.begun == batches{{0, 1, 2}, {3, 4, 5}});
+            fixture.submit(i);
+        fixture.may_end = true;
+        co_await fixture.people.close(false);
+        CHECK(fixture.begun == batches{{0, 1, 2}, {3, 4, 5}});
     });
 }
 
@@ -160,16 +161,16 @@ TEST_CASE("where failures are isolated only the bad item fails, and an outage is
     boost::asio::io_context loop;
     testkit::run(loop, [&]() -> async::task<void> {
         const auto ex = co_await async::this_executor();
-        batch_fixture c{ex, 3, {.isolate_failures = true}};
-        c.unlucky = 1;
-        c.is_down = is_down;
+        batch_fixture fixture{ex, 3, {.isolate_failures = true}};
+        fixture.unlucky = 1;
+        fixture.is_down = is_down;
         for (int i = 0; i < 4; ++i)
-            c.submit(i);
+            fixture.submit(i);
         co_await testkit::yield();
-        c.may_end = true;
-        co_await c.people.close(false);
-        std::sort(c.refused.begin(), c.refused.end());
-        CHECK(c.begun == (is_down ? batches{{0}, {1, 2, 3}} : batches{{0}, {1, 2, 3}, {1}, {2}, {3}}));
-        CHECK(c.refused == (is_down ? std::vector{0, 1, 2, 3} : std::vector{1}));
+        fixture.may_end = true;
+        co_await fixture.people.close(false);
+        std::sort(fixture.refused.begin(), fixture.refused.end());
+        CHECK(fixture.begun == (is_down ? batches{{0}, {1, 2, 3}} : batches{{0}, {1, 2, 3}, {1}, {2}, {3}}));
+        CHECK(fixture.refused == (is_down ? std::vector{0, 1, 2, 3} : std::vector{1}));
     });
 }

@@ -17,14 +17,14 @@ TEST_CASE("setting a signal twice before anybody waits is one wake-up")
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        async::signal s{co_await async::this_executor()};
-        s.set();
-        s.set();
-        const bool first = co_await s.wait_for(1h);
-        const bool second = co_await s.wait_for(1ms);
-        const bool third = co_await s.wait_for(0ms);
-        s.set();
-        const bool again = co_await s.wait_for(0ms);
+        async::signal signal{co_await async::this_executor()};
+        signal.set();
+        signal.set();
+        const bool first = co_await signal.wait_for(1h);
+        const bool second = co_await signal.wait_for(1ms);
+        const bool third = co_await signal.wait_for(0ms);
+        signal.set();
+        const bool again = co_await signal.wait_for(0ms);
         CHECK(first);
         CHECK_FALSE(second);
         CHECK_FALSE(third);
@@ -36,13 +36,14 @@ TEST_CASE("a signal can be awaited with an unlimited timeout")
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        async::signal s{co_await async::this_executor()};
+        async::signal signal{co_await async::this_executor()};
         async::task_group gate{co_await async::this_executor()};
         bool woken = false;
-        gate.spawn("waiter",
-            [&]() -> async::task<void> { woken = co_await s.wait_for(std::chrono::microseconds::max()); });
+        gate.spawn("waiter", [&]() -> async::task<void> {
+            woken = co_await signal.wait_for(std::chrono::microseconds::max());
+        });
         co_await testkit::yield();
-        s.set();
+        signal.set();
         co_await gate.close(false);
         CHECK(woken);
     });
@@ -55,11 +56,11 @@ TEST_CASE("a signal set from other threads wakes its waiter and loses nothing")
     std::atomic<int> produced{0};
     std::atomic<int> consumed{0};
     testkit::run(loop, [&]() -> async::task<void> {
-        async::signal s{co_await async::this_executor()};
+        async::signal signal{co_await async::this_executor()};
         std::thread producer{[&] {
             for (int i = 1; i <= rounds; ++i) {
                 produced = i;
-                s.set();
+                signal.set();
                 if (i % 50 == 0) // now and then only after the waiter has caught up and waits again
                 {
                     while (consumed < i)
@@ -69,7 +70,7 @@ TEST_CASE("a signal set from other threads wakes its waiter and loses nothing")
         }};
         bool in_time = true;
         while (consumed < rounds && in_time) {
-            in_time = co_await s.wait_for(20s);
+            in_time = co_await signal.wait_for(20s);
             consumed = produced.load();
         }
         CHECK(in_time);
@@ -82,10 +83,10 @@ TEST_CASE("a wake-up is quick")
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        async::signal s{co_await async::this_executor()};
+        async::signal signal{co_await async::this_executor()};
         const auto began = std::chrono::steady_clock::now();
-        std::thread other{[&] { s.set(); }};
-        const bool woken = co_await s.wait_for(10s);
+        std::thread other{[&] { signal.set(); }};
+        const bool woken = co_await signal.wait_for(10s);
         CHECK(woken);
         CHECK(std::chrono::steady_clock::now() - began < 5s);
         other.join();
@@ -96,13 +97,13 @@ TEST_CASE("a cancelled wait throws, and the signal works for the next one")
 {
     boost::asio::io_context loop;
     testkit::run(loop, []() -> async::task<void> {
-        async::signal s{co_await async::this_executor()};
+        async::signal signal{co_await async::this_executor()};
         bool thrown = false;
         {
             async::task_group gate{co_await async::this_executor()};
             gate.spawn("waiter", [&]() -> async::task<void> {
                 try {
-                    co_await s.wait_for(1h);
+                    co_await signal.wait_for(1h);
                 }
                 catch (const std::exception& e) {
                     thrown = async::is_cancellation(e);
@@ -112,8 +113,8 @@ TEST_CASE("a cancelled wait throws, and the signal works for the next one")
             co_await gate.close();
         }
         CHECK(thrown);
-        s.set();
-        const bool woken = co_await s.wait_for(1h);
+        signal.set();
+        const bool woken = co_await signal.wait_for(1h);
         CHECK(woken);
     });
     CHECK_FALSE(async::is_cancellation(std::runtime_error("x")));
@@ -186,7 +187,7 @@ TEST_CASE("a permit granted to a coroutine that is cancelled at the same moment 
         async::task_group gate{co_await async::this_executor()};
         auto held = co_await permits.acquire();
         gate.spawn("cancelled", [&]() -> async::task<void> {
-            const auto mine = co_await permits.acquire();
+            const auto permit = co_await permits.acquire();
             co_await async::sleep_for(1h);
         });
         co_await testkit::yield();

@@ -15,10 +15,10 @@ public:
     }
 };
 
-void write_digits(char* at, int digits, std::int64_t value)
+void write_digits(char* destination, int digits, std::int64_t value)
 {
     for (int i = digits - 1; i >= 0; --i) {
-        at[i] = static_cast<char>('0' + value % 10);
+        destination[i] = static_cast<char>('0' + value % 10);
         value /= 10;
     }
 }
@@ -84,27 +84,27 @@ std::string to_iso8601(time_point time)
 
 result<time_point> parse_iso8601(std::string_view text)
 {
-    const auto whole = text;
+    const auto original = text;
     const int year = read_digits(text, 4);
     if (year < 0 || !skip_char(text, '-'))
-        return invalid_time_error(whole);
+        return invalid_time_error(original);
     const int month = read_digits(text, 2);
     if (month < 0 || !skip_char(text, '-'))
-        return invalid_time_error(whole);
+        return invalid_time_error(original);
     const int day = read_digits(text, 2);
     if (day < 0 || !skip_char(text, 'T'))
-        return invalid_time_error(whole);
+        return invalid_time_error(original);
     const int hour = read_digits(text, 2);
     if (hour < 0 || !skip_char(text, ':'))
-        return invalid_time_error(whole);
+        return invalid_time_error(original);
     const int minute = read_digits(text, 2);
     if (minute < 0 || !skip_char(text, ':'))
-        return invalid_time_error(whole);
+        return invalid_time_error(original);
     const int second = read_digits(text, 2);
     const std::chrono::year_month_day date{std::chrono::year{year},
         std::chrono::month(static_cast<unsigned>(month)), std::chrono::day(static_cast<unsigned>(day))};
     if (second < 0 || !date.ok() || hour > 23 || minute > 59 || second > 59)
-        return invalid_time_error(whole);
+        return invalid_time_error(original);
 
     std::int64_t micros = 0;
     if (skip_char(text, '.')) {
@@ -114,7 +114,7 @@ result<time_point> parse_iso8601(std::string_view text)
                 micros = micros * 10 + (text.front() - '0');
         }
         if (digits > 9)
-            return invalid_time_error(whole);
+            return invalid_time_error(original);
         for (; digits < 6; ++digits)
             micros *= 10;
     }
@@ -124,14 +124,14 @@ result<time_point> parse_iso8601(std::string_view text)
         const int sign = skip_char(text, '+') ? 1 : skip_char(text, '-') ? -1 : 0;
         const int hours = read_digits(text, 2);
         if (sign == 0 || hours < 0 || hours > 23 || !skip_char(text, ':'))
-            return invalid_time_error(whole);
+            return invalid_time_error(original);
         const int minutes = read_digits(text, 2);
         if (minutes < 0 || minutes > 59)
-            return invalid_time_error(whole);
+            return invalid_time_error(original);
         offset = sign * (hours * 60 + minutes);
     }
     if (!text.empty())
-        return invalid_time_error(whole);
+        return invalid_time_error(original);
     return time_point{std::chrono::sys_days{date}} + std::chrono::hours{hour} +
            std::chrono::minutes{minute - offset} + std::chrono::seconds{second} +
            std::chrono::microseconds{micros};

@@ -18,9 +18,9 @@ namespace {
 constexpr std::string_view hex_digits = "0123456789abcdef";
 constexpr std::string_view base64_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-std::uint32_t octet(std::string_view bytes, std::size_t at)
+std::uint32_t octet(std::string_view bytes, std::size_t offset)
 {
-    return static_cast<unsigned char>(bytes[at]);
+    return static_cast<unsigned char>(bytes[offset]);
 }
 
 int base64_digit(char c)
@@ -84,10 +84,10 @@ std::string to_base64url(std::string_view bytes)
 
 result<std::string> from_base64(std::string_view text)
 {
-    const auto whole = text;
-    while (!text.empty() && text.back() == '=' && whole.size() - text.size() < 2)
+    const auto original = text;
+    while (!text.empty() && text.back() == '=' && original.size() - text.size() < 2)
         text.remove_suffix(1);
-    if (text.size() != whole.size() && whole.size() % 4 != 0)
+    if (text.size() != original.size() && original.size() % 4 != 0)
         return fail(errc::malformed, "base64: invalid padding");
     if (text.size() % 4 == 1)
         return fail(errc::malformed, "base64: invalid length");
@@ -165,13 +165,13 @@ std::string random_bytes(std::size_t count)
     std::string out(count, '\0');
     std::size_t filled = 0;
     while (filled < count) {
-        const auto got = ::getrandom(out.data() + filled, count - filled, 0);
-        if (got < 0) {
+        const auto bytes_read = ::getrandom(out.data() + filled, count - filled, 0);
+        if (bytes_read < 0) {
             if (errno == EINTR)
                 continue;
             throw std::system_error(errno, std::generic_category(), "getrandom");
         }
-        filled += static_cast<std::size_t>(got);
+        filled += static_cast<std::size_t>(bytes_read);
     }
     return out;
 }

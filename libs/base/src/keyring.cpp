@@ -31,9 +31,9 @@ unsigned char* octets(std::string& bytes)
     return reinterpret_cast<unsigned char*>(bytes.data());
 }
 
-[[noreturn]] void throw_openssl_error(const char* what)
+[[noreturn]] void throw_openssl_error(const char* operation)
 {
-    throw std::runtime_error(std::string("OpenSSL failed: ") + what);
+    throw std::runtime_error(std::string("OpenSSL failed: ") + operation);
 }
 
 struct kdf_context
@@ -99,7 +99,7 @@ struct master_key
 {
     std::string id; // 4 bytes, derived from the key, so independent of the key's position in the list
     secret raw;
-    secret box;
+    secret encryption_key;
 };
 
 } // namespace
@@ -142,7 +142,7 @@ keyring::keyring(const secret& setting) : impl_(std::make_unique<impl>())
         master_key key;
         key.raw = secret{std::move(*raw)};
         key.id = derive_key(key.raw, "coursegate key id", id_size).expose();
-        key.box = derive_key(key.raw, "coursegate sealed box v1", 32);
+        key.encryption_key = derive_key(key.raw, "coursegate sealed box v1", 32);
         if (impl_->find(key.id) != nullptr)
             throw bad_configuration(which + "is a duplicate");
         impl_->keys.push_back(std::move(key));
@@ -158,43 +158,43 @@ std::string keyring::encrypt(const encryption_context& owner, const secret& plai
 {
     const auto& key = impl_->keys.front();
     const auto& text = plain.expose();
-    auto box = current_key_prefix();
-    box.reserve(min_size + text.size());
-    const auto aad = build_associated_data(owner, box);
+    auto ciphertext = current_key_prefix();
+    ciphertext.reserve(min_size + text.size());
+    const auto aad = build_associated_data(owner, ciphertext);
     const auto nonce = random_bytes(nonce_size);
-    box += nonce;
-    box.resize(head_size + nonce_size + text.size() + tag_size);
-    auto* const out = octets(box) + head_size + nonce_size;
+    ciphertext += nonce;
+    ciphertext.resize(head_size + nonce_size + text.size() + tag_size);
+    auto* const out = octets(ciphertext) + head_size + nonce_size;
 
     cipher_context cipher;
     int length = 0;
-    if (EVP_EncryptInit_ex2(
-            cipher.ctx, EVP_aes_256_gcm(), octets(key.box.expose()), octets(nonce), nullptr) != 1 ||
+    if (EVP_EncryptInit_ex2(cipher.ctx, EVP_aes_256_gcm(), octets(key.encryption_key.expose()), octets(nonce),
+            nullptr) != 1 ||
         EVP_EncryptUpdate(cipher.ctx, nullptr, &length, octets(aad), static_cast<int>(aad.size())) != 1 ||
         EVP_EncryptUpdate(cipher.ctx, out, &length, octets(text), static_cast<int>(text.size())) != 1 ||
         EVP_EncryptFinal_ex(cipher.ctx, out + length, &length) != 1 ||
         EVP_CIPHER_CTX_ctrl(cipher.ctx, EVP_CTRL_GCM_GET_TAG, tag_size, out + text.size()) != 1)
         throw_openssl_error("AES-256-GCM");
-    return box;
+    return ciphertext;
 }
 
-result<secret> keyring::decrypt(const encryption_context& owner, std::string_view box) const
+result<secret> keyring::decrypt(const encryption_context& owner, std::string_view ciphertext) const
 {
-    if (box.size() < min_size || box.front() != version)
+    if (ciphertext.size() < min_size || ciphertext.front() != version)
         return fail(errc::malformed, "not an encrypted value");
-    const auto* const key = impl_->find(box.substr(1, id_size));
+    const auto* const key = impl_->find(ciphertext.substr(1, id_size));
     if (key == nullptr)
         return fail(errc::unknown_key, "encrypted with a key that is not in SECRET_KEY");
-    const auto aad = build_associated_data(owner, box.substr(0, head_size));
-    const auto nonce = box.substr(head_size, nonce_size);
-    const auto text = box.substr(head_size + nonce_size, box.size() - min_size);
-    std::string tag{box.substr(box.size() - tag_size)};
+    const auto aad = build_associated_data(owner, ciphertext.substr(0, head_size));
+    const auto nonce = ciphertext.substr(head_size, nonce_size);
+    const auto text = ciphertext.substr(head_size + nonce_size, ciphertext.size() - min_size);
+    std::string tag{ciphertext.substr(ciphertext.size() - tag_size)};
     std::string plain(text.size(), '\0');
 
     cipher_context cipher;
     int length = 0;
-    if (EVP_DecryptInit_ex2(
-            cipher.ctx, EVP_aes_256_gcm(), octets(key->box.expose()), octets(nonce), nullptr) != 1 ||
+    if (EVP_DecryptInit_ex2(cipher.ctx, EVP_aes_256_gcm(), octets(key->encryption_key.expose()),
+            octets(nonce), nullptr) != 1 ||
         EVP_DecryptUpdate(cipher.ctx, nullptr, &length, octets(aad), static_cast<int>(aad.size())) != 1 ||
         EVP_DecryptUpdate(cipher.ctx, octets(plain), &length, octets(text), static_cast<int>(text.size())) !=
             1 ||

@@ -45,37 +45,37 @@ std::int64_t minor_units_per_unit(currency denomination)
 struct split_amount
 {
     std::string whole;
-    std::string rest; // the decimal places, without trailing zeros
+    std::string fraction; // the decimal places, without trailing zeros
 };
 
 split_amount split_at_decimal_point(const money& sum)
 {
-    const auto one = minor_units_per_unit(sum.currency);
+    const auto per_unit = minor_units_per_unit(sum.currency);
     const auto amount = sum.parts < 0 ? -sum.parts : sum.parts;
-    split_amount out{std::to_string(amount / one), ""};
-    if (one > 1) {
-        out.rest = std::to_string(one + amount % one).substr(1);
-        out.rest.erase(out.rest.find_last_not_of('0') + 1);
+    split_amount out{std::to_string(amount / per_unit), ""};
+    if (per_unit > 1) {
+        out.fraction = std::to_string(per_unit + amount % per_unit).substr(1);
+        out.fraction.erase(out.fraction.find_last_not_of('0') + 1);
     }
     return out;
 }
 
-std::string group_thousands(const std::string& digits, std::string_view between)
+std::string group_thousands(const std::string& digits, std::string_view separator)
 {
     std::string out;
     for (std::size_t i = 0; i < digits.size(); ++i) {
         if (i > 0 && (digits.size() - i) % 3 == 0)
-            out += between;
+            out += separator;
         out += digits[i];
     }
     return out;
 }
 
 // A currency with two decimal places shows both digits or none.
-void pad_fraction(std::string& rest, currency denomination)
+void pad_fraction(std::string& fraction, currency denomination)
 {
-    if (decimals_of(denomination) == 2 && rest.size() == 1)
-        rest += '0';
+    if (decimals_of(denomination) == 2 && fraction.size() == 1)
+        fraction += '0';
 }
 
 } // namespace
@@ -107,28 +107,28 @@ int decimals_of(currency denomination)
 std::optional<money> parse_money(std::string_view text, currency denomination)
 {
     std::int64_t parts = 0;
-    int behind = -1; // digits behind the point; below 0: no point yet
+    int decimal_digits = -1; // digits behind the point; below 0: no point yet
     bool has_digit = false;
-    for (const char at : text) {
-        if (at == '.' && behind < 0 && has_digit) {
-            behind = 0;
+    for (const char character : text) {
+        if (character == '.' && decimal_digits < 0 && has_digit) {
+            decimal_digits = 0;
             continue;
         }
-        if (at < '0' || at > '9' || parts > max_minor_units / 10)
+        if (character < '0' || character > '9' || parts > max_minor_units / 10)
             return std::nullopt;
         has_digit = true;
-        if (behind >= decimals_of(denomination)) {
-            if (at != '0')
+        if (decimal_digits >= decimals_of(denomination)) {
+            if (character != '0')
                 return std::nullopt;
             continue;
         }
-        parts = parts * 10 + (at - '0');
-        if (behind >= 0)
-            ++behind;
+        parts = parts * 10 + (character - '0');
+        if (decimal_digits >= 0)
+            ++decimal_digits;
     }
     if (!has_digit)
         return std::nullopt;
-    for (int i = behind < 0 ? 0 : behind; i < decimals_of(denomination); ++i) {
+    for (int i = decimal_digits < 0 ? 0 : decimal_digits; i < decimals_of(denomination); ++i) {
         if (parts > max_minor_units / 10)
             return std::nullopt;
         parts *= 10;
@@ -138,21 +138,21 @@ std::optional<money> parse_money(std::string_view text, currency denomination)
 
 std::string to_decimal_string(const money& amount)
 {
-    auto [whole, rest] = split_at_decimal_point(amount);
+    auto [whole, fraction] = split_at_decimal_point(amount);
     if (decimals_of(amount.currency) == 2)
-        rest.resize(2, '0');
-    return (amount.parts < 0 ? "-" : "") + whole + (rest.empty() ? "" : "." + rest);
+        fraction.resize(2, '0');
+    return (amount.parts < 0 ? "-" : "") + whole + (fraction.empty() ? "" : "." + fraction);
 }
 
 std::string format_money(const money& amount, std::string_view language)
 {
-    auto [whole, rest] = split_at_decimal_point(amount);
-    pad_fraction(rest, amount.currency);
+    auto [whole, fraction] = split_at_decimal_point(amount);
+    pad_fraction(fraction, amount.currency);
     const std::string minus = amount.parts < 0 ? "−" : "";
     if (language != "en")
-        return minus + group_thousands(whole, no_break_space) + (rest.empty() ? "" : "," + rest) +
+        return minus + group_thousands(whole, no_break_space) + (fraction.empty() ? "" : "," + fraction) +
                std::string(no_break_space) + std::string(currency_symbol(amount.currency));
-    const auto number = group_thousands(whole, ",") + (rest.empty() ? "" : "." + rest);
+    const auto number = group_thousands(whole, ",") + (fraction.empty() ? "" : "." + fraction);
     const bool is_in_front = amount.currency == currency::usd || amount.currency == currency::eur;
     return is_in_front
                ? minus + std::string(currency_symbol(amount.currency)) + number

@@ -17,12 +17,12 @@ bool hyphen_before(std::size_t byte)
 constexpr std::size_t random_part = 10;
 
 // Fetches random bytes from the system for a hundred ids at a time, because every HTTP request needs an id.
-void fill_random(std::uint8_t* to)
+void fill_random(std::uint8_t* destination)
 {
     thread_local std::string pool;
     if (pool.empty())
         pool = random_bytes(100 * random_part);
-    std::memcpy(to, pool.data() + pool.size() - random_part, random_part);
+    std::memcpy(destination, pool.data() + pool.size() - random_part, random_part);
     pool.resize(pool.size() - random_part);
 }
 
@@ -60,16 +60,16 @@ result<uuid> parse_uuid(std::string_view text)
     if (text.size() != 36)
         return fail(errc::malformed, "a UUID must have 36 characters");
     uuid id;
-    std::size_t at = 0;
+    std::size_t offset = 0;
     for (std::size_t i = 0; i < id.bytes.size(); ++i) {
-        if (hyphen_before(i) && text[at++] != '-')
+        if (hyphen_before(i) && text[offset++] != '-')
             return fail(errc::malformed, "a UUID must have hyphens after 8, 12, 16 and 20 digits");
-        const int high = hex_value(text[at]);
-        const int low = hex_value(text[at + 1]);
+        const int high = hex_value(text[offset]);
+        const int low = hex_value(text[offset + 1]);
         if (high < 0 || low < 0)
             return fail(errc::malformed, "a UUID must contain only hexadecimal digits and hyphens");
         id.bytes[i] = static_cast<std::uint8_t>(high << 4 | low);
-        at += 2;
+        offset += 2;
     }
     return id;
 }

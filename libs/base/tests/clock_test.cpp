@@ -7,20 +7,20 @@ using namespace std::chrono_literals;
 
 TEST_CASE("a time is printed with six digits of a second")
 {
-    const auto t =
+    const auto time =
         base::time_point{std::chrono::sys_days{std::chrono::year{2026} / 1 / 2}} + 3h + 4min + 5s + 678901us;
-    CHECK(base::to_iso8601(t) == "2026-01-02T03:04:05.678901Z");
-    CHECK(base::to_iso8601(t - 678901us) == "2026-01-02T03:04:05.000000Z");
+    CHECK(base::to_iso8601(time) == "2026-01-02T03:04:05.678901Z");
+    CHECK(base::to_iso8601(time - 678901us) == "2026-01-02T03:04:05.000000Z");
     CHECK(base::to_iso8601(base::time_point{} - 1us) == "1969-12-31T23:59:59.999999Z");
 }
 
 TEST_CASE("a time is read with any fraction and any offset")
 {
-    const auto t = base::parse_iso8601("2026-01-02T03:04:05Z").value();
-    CHECK(base::parse_iso8601("2026-01-02T03:04:05.5Z").value() == t + 500ms);
-    CHECK(base::parse_iso8601("2026-01-02T03:04:05.678901234Z").value() == t + 678901us);
-    CHECK(base::parse_iso8601("2026-01-02T06:04:05+03:00").value() == t);
-    CHECK(base::parse_iso8601("2026-01-01T21:34:05-05:30").value() == t);
+    const auto time = base::parse_iso8601("2026-01-02T03:04:05Z").value();
+    CHECK(base::parse_iso8601("2026-01-02T03:04:05.5Z").value() == time + 500ms);
+    CHECK(base::parse_iso8601("2026-01-02T03:04:05.678901234Z").value() == time + 678901us);
+    CHECK(base::parse_iso8601("2026-01-02T06:04:05+03:00").value() == time);
+    CHECK(base::parse_iso8601("2026-01-01T21:34:05-05:30").value() == time);
     CHECK(base::parse_iso8601("2024-02-29T00:00:00Z").has_value());
 }
 

@@ -35,12 +35,12 @@ TEST_CASE("an encrypted value decrypts in its context and is not visible in the 
 {
     const auto keys = make_keyring(generate_key());
     for (const auto* text : {"", "123456789", "a longer value with spaces and ünïcode"}) {
-        const auto box = keys.encrypt(test_context, base::secret{text});
-        CHECK(keys.decrypt(test_context, box).value().expose() == text);
-        CHECK(box.size() == 1 + 4 + 12 + std::string_view(text).size() + 16);
+        const auto ciphertext = keys.encrypt(test_context, base::secret{text});
+        CHECK(keys.decrypt(test_context, ciphertext).value().expose() == text);
+        CHECK(ciphertext.size() == 1 + 4 + 12 + std::string_view(text).size() + 16);
         if (*text != 0)
-            CHECK(box.find(text) == std::string::npos);
-        CHECK(box.starts_with(keys.current_key_prefix()));
+            CHECK(ciphertext.find(text) == std::string::npos);
+        CHECK(ciphertext.starts_with(keys.current_key_prefix()));
     }
 }
 
@@ -54,12 +54,12 @@ TEST_CASE("encrypting the same value twice gives different ciphertexts")
 TEST_CASE("a ciphertext copied to another table, column or row does not decrypt")
 {
     const auto keys = make_keyring(generate_key());
-    const auto box = keys.encrypt(test_context, base::secret{"123456789"});
+    const auto ciphertext = keys.encrypt(test_context, base::secret{"123456789"});
     const base::encryption_context others[] = {{"accounts.user", "sboom_code_ciphertext", "42"},
         {"accounts.users", "boom_code_ciphertext", "43"}, {"accounts.users", "boom_code_box4", "2"},
         {"catalog.courses", "boom_code_ciphertext", "42"}};
     for (const auto& other : others) {
-        const auto opened = keys.decrypt(other, box);
+        const auto opened = keys.decrypt(other, ciphertext);
         REQUIRE(opened.has_error());
         CHECK(opened.error().code == base::errc::not_authentic);
     }
@@ -68,14 +68,14 @@ TEST_CASE("a ciphertext copied to another table, column or row does not decrypt"
 TEST_CASE("changing any byte of a ciphertext is detected")
 {
     const auto keys = make_keyring(generate_key());
-    const auto box = keys.encrypt(test_context, base::secret{"123456789"});
-    for (std::size_t i = 0; i < box.size(); ++i) {
-        auto changed = box;
+    const auto ciphertext = keys.encrypt(test_context, base::secret{"123456789"});
+    for (std::size_t i = 0; i < ciphertext.size(); ++i) {
+        auto changed = ciphertext;
         changed[i] = static_cast<char>(changed[i] ^ 1);
         REQUIRE(keys.decrypt(test_context, changed).has_error());
     }
-    for (std::size_t size = 0; size < box.size(); ++size)
-        REQUIRE(keys.decrypt(test_context, box.substr(0, size)).has_error());
+    for (std::size_t size = 0; size < ciphertext.size(); ++size)
+        REQUIRE(keys.decrypt(test_context, ciphertext.substr(0, size)).has_error());
     CHECK(keys.decrypt(test_context, "").error().code == base::errc::malformed);
 }
 
@@ -83,16 +83,16 @@ TEST_CASE("key rotation: the first key encrypts, all decrypt, and a removed key 
 {
     const auto old_key = generate_key();
     const auto fresh_key = generate_key();
-    const auto box = make_keyring(old_key).encrypt(test_context, base::secret{"123456789"});
+    const auto ciphertext = make_keyring(old_key).encrypt(test_context, base::secret{"123456789"});
     const auto both = make_keyring(fresh_key + ", " + old_key);
-    CHECK(both.decrypt(test_context, box).value().expose() == "123456789");
+    CHECK(both.decrypt(test_context, ciphertext).value().expose() == "123456789");
     CHECK(both.has_older_keys());
-    CHECK_FALSE(box.starts_with(both.current_key_prefix()));
-    const auto resealed = both.encrypt(test_context, both.decrypt(test_context, box).value());
-    CHECK(resealed.starts_with(both.current_key_prefix()));
+    CHECK_FALSE(ciphertext.starts_with(both.current_key_prefix()));
+    const auto reencrypted = both.encrypt(test_context, both.decrypt(test_context, ciphertext).value());
+    CHECK(reencrypted.starts_with(both.current_key_prefix()));
     const auto fresh = make_keyring(fresh_key);
-    CHECK(fresh.decrypt(test_context, resealed).value().expose() == "123456789");
-    CHECK(fresh.decrypt(test_context, box).error().code == base::errc::unknown_key);
+    CHECK(fresh.decrypt(test_context, reencrypted).value().expose() == "123456789");
+    CHECK(fresh.decrypt(test_context, ciphertext).error().code == base::errc::unknown_key);
 }
 
 TEST_CASE("a lookup HMAC stays the same as long as its key does, and differs by purpose")

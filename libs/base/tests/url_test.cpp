@@ -8,9 +8,10 @@
 namespace coursegate::base {
 namespace {
 
-std::string format_parts(const url_parts& p)
+std::string format_parts(const url_parts& parts)
 {
-    return fmt::format("{}|{}|{}|{}|{}|{}|{}", p.scheme, p.user, p.password, p.host, p.port, p.path, p.query);
+    return fmt::format("{}|{}|{}|{}|{}|{}|{}", parts.scheme, parts.user, parts.password, parts.host,
+        parts.port, parts.path, parts.query);
 }
 
 } // namespace

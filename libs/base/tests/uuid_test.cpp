@@ -32,11 +32,11 @@ TEST_CASE("ids made by several threads at once are all different")
     std::vector<std::thread> threads;
     for (int t = 0; t < 4; ++t) {
         threads.emplace_back([&] {
-            std::vector<base::uuid> mine;
+            std::vector<base::uuid> generated;
             for (int i = 0; i < 5000; ++i)
-                mine.push_back(base::new_uuid());
+                generated.push_back(base::new_uuid());
             const std::lock_guard held{lock};
-            all.insert(mine.begin(), mine.end());
+            all.insert(generated.begin(), generated.end());
         });
     }
     for (auto& t : threads)

@@ -42,10 +42,10 @@ answers::raw_response to_raw_response(const http::client_response& response)
     return out;
 }
 
-void count_call(std::string_view method, std::string_view how)
+void count_call(std::string_view method, std::string_view outcome)
 {
     metrics::get_counter("coursegate_boomstream_calls_total", "Calls to Boomstream by method and outcome",
-        {{"method", std::string(method)}, {"outcome", std::string(how)}})
+        {{"method", std::string(method)}, {"outcome", std::string(outcome)}})
         .increment();
 }
 
@@ -94,31 +94,31 @@ async::task<call_result<T>> boomstream_client::call_api(endpoint target, const n
     co_return failed;
 }
 
-async::task<call_result<granted>> boomstream_client::put_buyer(std::string method, access wanted)
+async::task<call_result<granted>> boomstream_client::put_buyer(std::string method, access request)
 {
     auto body = common_parameters(settings_);
-    body["code"] = wanted.subscription;
-    body["media"] = wanted.media;
-    body["email"] = wanted.email;
-    body["hash"] = wanted.hash.expose();
+    body["code"] = request.subscription;
+    body["media"] = request.media;
+    body["email"] = request.email;
+    body["hash"] = request.hash.expose();
     body["notification"] = 0; // Boomstream sends no email: we notify the student ourselves
-    body["access_expire"] = format_moscow_time(wanted.ends_at);
-    if (wanted.activations)
-        body["activation"] = *wanted.activations;
+    body["access_expire"] = format_moscow_time(request.ends_at);
+    if (request.activations)
+        body["activation"] = *request.activations;
     co_return co_await call_api(
-        {method, max_response_size}, body, wanted.api_key, wanted.hash, answers::parse_grant);
+        {method, max_response_size}, body, request.api_key, request.hash, answers::parse_grant);
 }
 
-async::task<call_result<granted>> boomstream_client::grant(access wanted)
+async::task<call_result<granted>> boomstream_client::grant(access request)
 {
     std::string method = "addbuyer";
-    co_return co_await put_buyer(std::move(method), std::move(wanted));
+    co_return co_await put_buyer(std::move(method), std::move(request));
 }
 
-async::task<call_result<granted>> boomstream_client::extend(access wanted)
+async::task<call_result<granted>> boomstream_client::extend(access request)
 {
     std::string method = "updatebuyer";
-    auto out = co_await put_buyer(std::move(method), std::move(wanted));
+    auto out = co_await put_buyer(std::move(method), std::move(request));
     // The buyer existed a moment ago, so treat the outcome as unknown.
     if (!out.has_value() && out.error().code == outcome::other_code) {
         auto unclear = out.error();

@@ -72,7 +72,7 @@ std::string sanitize_message(std::string text, const redacted_secrets& secrets)
         text += cut;
     }
     if (text.empty())
-        text = texts::say("rejected with no reason given");
+        text = texts::msg("rejected with no reason given");
     return text;
 }
 
@@ -150,7 +150,7 @@ call_result<std::optional<base::time_point>> parse_expiry(const json* value)
     const auto parsed = parse_moscow_time(text_of(value));
     if (!readable || !parsed.has_value())
         return make_call_error(
-            outcome::unknown, std::string(texts::say("Boomstream returned an invalid access expiry date")));
+            outcome::unknown, std::string(texts::msg("Boomstream returned an invalid access expiry date")));
     return *parsed;
 }
 
@@ -165,18 +165,18 @@ call_result<document> parse_document(std::string_view body)
     const auto start = body.find_first_not_of(" \t\r\n\xEF\xBB\xBF");
     if (start == std::string_view::npos)
         return make_call_error(
-            outcome::unknown, std::string(texts::say("Boomstream returned an empty response")));
+            outcome::unknown, std::string(texts::msg("Boomstream returned an empty response")));
     if (body[start] == '<')
         return make_call_error(
-            outcome::unknown, std::string(texts::say("Boomstream returned HTML or XML instead of JSON")));
+            outcome::unknown, std::string(texts::msg("Boomstream returned HTML or XML instead of JSON")));
     document out;
     out.content = json::parse(body.substr(start), nullptr, false);
     if (out.content.is_discarded())
         return make_call_error(
-            outcome::unknown, std::string(texts::say("Boomstream returned truncated or malformed JSON")));
+            outcome::unknown, std::string(texts::msg("Boomstream returned truncated or malformed JSON")));
     if (!out.content.is_object())
         return make_call_error(
-            outcome::unknown, std::string(texts::say("Boomstream returned an unrecognized response")));
+            outcome::unknown, std::string(texts::msg("Boomstream returned an unrecognized response")));
     return out;
 }
 
@@ -191,7 +191,7 @@ call_result<bool> read_success_status(const json& doc, const redacted_secrets& s
         return true;
     if (!equals_ignore_case(word, "Failed"))
         return make_call_error(
-            outcome::unknown, std::string(texts::say("Boomstream returned an unknown Status")));
+            outcome::unknown, std::string(texts::msg("Boomstream returned an unknown Status")));
     auto message = text_of(find_member(doc, "Message"));
     const auto code = is_api_key_error(message) ? outcome::misconfigured : outcome::rejected;
     const bool needs_person = needs_manual_fix(message);
@@ -206,7 +206,7 @@ call_result<document> parse_checked_response(const raw_response& response, const
     const auto http = "HTTP " + std::to_string(response.status);
     if (response.status == 429)
         return make_call_error(
-            outcome::busy, std::string(texts::say("too many requests")), response.retry_after);
+            outcome::busy, std::string(texts::msg("too many requests")), response.retry_after);
     if (response.status == 408 || response.status >= 500 || response.status < 200)
         return make_call_error(
             outcome::unknown, http); // a gateway's 502 says nothing about what happened behind it
@@ -296,7 +296,7 @@ call_result<granted> parse_grant(const raw_response& response, const redacted_se
         hash && base::equal_in_constant_time(read_access_code(hash), normalize_hash(secrets.hash.expose()));
     if (hash && !same)
         return make_call_error(outcome::other_code,
-            std::string(texts::say("Boomstream returned a different code than the one sent")));
+            std::string(texts::msg("Boomstream returned a different code than the one sent")));
     if (!success && !same)
         return make_call_error(outcome::unknown, "Boomstream response has neither a Status nor the code");
     const auto end = parse_expiry(find_deep(doc, "AccessExpirationDate"));

@@ -15,10 +15,10 @@ const base::secret nobody;
 
 answers::raw_response make_raw_response(int status, std::string_view body)
 {
-    answers::raw_response r;
-    r.status = status;
-    r.body = body;
-    return r;
+    answers::raw_response response;
+    response.status = status;
+    response.body = body;
+    return response;
 }
 
 call_result<granted> parse_as_grant(int status, std::string_view body)
@@ -40,9 +40,9 @@ call_result<std::vector<listed_buyer>> parse_as_buyer_list(int status, std::stri
 }
 
 template <class T>
-std::string outcome_of(const call_result<T>& a)
+std::string outcome_of(const call_result<T>& result)
 {
-    return a.has_value() ? "ok" : std::string(to_string(a.error().code));
+    return result.has_value() ? "ok" : std::string(to_string(result.error().code));
 }
 
 } // namespace
@@ -128,11 +128,11 @@ TEST_CASE("an unparsable expiry date is not treated as no expiry")
 
 TEST_CASE("the API key and the code are redacted from provider messages")
 {
-    const auto a = parse_as_grant(200, "{\"Status\":\"Failed\",\"Message\":\"bad request "
-                                       "apikey=KEY-0123456789&hash=012345678 or 012-345-678\\n"
-                                       "next\"}");
-    REQUIRE_FALSE(a.has_value());
-    const auto& text = a.error().message;
+    const auto result = parse_as_grant(200, "{\"Status\":\"Failed\",\"Message\":\"bad request "
+                                            "apikey=KEY-0123456789&hash=012345678 or 012-345-678\\n"
+                                            "next\"}");
+    REQUIRE_FALSE(result.has_value());
+    const auto& text = result.error().message;
     CHECK(text.find("KEY-0123456789") == std::string::npos);
     CHECK(text.find("012345678") == std::string::npos);
     CHECK(text.find("012-345-678") == std::string::npos);
@@ -182,16 +182,16 @@ TEST_CASE("a list is read in all its shapes")
         return "{\"Items\":" + items + ",\"Status\":\"Success\"}";
     };
     for (const auto& body : {wrap(two), wrap("{\"Item\":" + std::string(two) + "}")}) {
-        const auto a = parse_as_buyer_list(200, body);
-        REQUIRE(a.has_value());
-        REQUIRE(a->size() == 2);
-        CHECK((*a)[0].hash.expose() == "123456789");
-        CHECK((*a)[0].email == "a@example.org");
-        CHECK((*a)[0].activations_left == 20);
-        CHECK((*a)[0].ends_at == parse_moscow_time("2025-12-31 19:00:10").value());
-        CHECK((*a)[1].hash.expose() == "023456789");
-        CHECK_FALSE((*a)[1].activations_left);
-        CHECK_FALSE((*a)[1].ends_at);
+        const auto result = parse_as_buyer_list(200, body);
+        REQUIRE(result.has_value());
+        REQUIRE(result->size() == 2);
+        CHECK((*result)[0].hash.expose() == "123456789");
+        CHECK((*result)[0].email == "a@example.org");
+        CHECK((*result)[0].activations_left == 20);
+        CHECK((*result)[0].ends_at == parse_moscow_time("2025-12-31 19:00:10").value());
+        CHECK((*result)[1].hash.expose() == "023456789");
+        CHECK_FALSE((*result)[1].activations_left);
+        CHECK_FALSE((*result)[1].ends_at);
     }
     const auto one = parse_as_buyer_list(200, wrap(R"({"Item":{"Hash":"123-456-789","Recovery":0}})"));
     REQUIRE(one.has_value());
@@ -226,10 +226,10 @@ TEST_CASE("an empty list is accepted, and a malformed one is an error")
 
 TEST_CASE("entries without a code are left out")
 {
-    const auto a = parse_as_buyer_list(
+    const auto result = parse_as_buyer_list(
         200, R"({"Items":[{"Email":"x@example.org"},{"Hash":"123456789"},17],"Status":"Success"})");
-    REQUIRE(a.has_value());
-    CHECK(a->size() == 1);
+    REQUIRE(result.has_value());
+    CHECK(result->size() == 1);
 }
 
 TEST_CASE("video details are parsed in every response format")

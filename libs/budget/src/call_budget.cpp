@@ -41,7 +41,7 @@ constexpr std::chrono::milliseconds circuit_pause{250};
 
 call_budget::impl::queue::queue(
     const async::executor& ex, const std::string& provider, const priority_class& priority)
-    : wanted(priority), query_lock(ex, 1), freed(ex),
+    : priority_settings(priority), query_lock(ex, 1), freed(ex),
       waited(metrics::get_histogram("coursegate_call_budget_wait_seconds",
           "Time external API calls waited for the shared rate limit",
           {{"provider", provider}, {"priority", priority.name}}))
@@ -69,15 +69,15 @@ int call_budget::impl::in_flight() const
 int call_budget::impl::free_slots(const queue& waiters) const
 {
     const int all = options.max_concurrent - in_flight();
-    if (waiters.wanted.is_urgent)
+    if (waiters.priority_settings.is_urgent)
         return all;
     int others = 0;
-    bool stands_back = urgent_waits;
-    for (const auto& one : queues) {
-        others += one.wanted.is_urgent ? 0 : one.in_flight;
-        stands_back = stands_back || (one.wanted.is_urgent && one.inside > 0);
+    bool must_yield = urgent_waits;
+    for (const auto& other_queue : queues) {
+        others += other_queue.priority_settings.is_urgent ? 0 : other_queue.in_flight;
+        must_yield = must_yield || (other_queue.priority_settings.is_urgent && other_queue.inside > 0);
     }
-    return stands_back ? 0 : std::min(all, options.max_concurrent - options.reserved_for_urgent - others);
+    return must_yield ? 0 : std::min(all, options.max_concurrent - options.reserved_for_urgent - others);
 }
 
 async::task<permits> call_budget::impl::try_acquire(queue& waiters, int limit, int callers)
@@ -86,19 +86,19 @@ async::task<permits> call_budget::impl::try_acquire(queue& waiters, int limit, i
     const auto circuit = options.circuit ? options.circuit() : std::string("closed");
     if (circuit == "open" || (circuit == "trial" && in_flight() > 0)) {
         out.retry_in = circuit_pause;
-        out.why = errc::circuit_open;
+        out.reason = errc::circuit_open;
         co_return out;
     }
     if (circuit == "trial")
         limit = 1;
     if (free_slots(waiters) > 0 && is_shared() && granted_calls() == 0 && steady::now() >= paused_until)
-        out = co_await request_permits(waiters.wanted, callers);
+        out = co_await request_permits(waiters.priority_settings, callers);
 
     // During the await, other callers may have taken slots, or the provider may have asked for a pause.
     const auto now = steady::now();
     const int free = std::min(limit, free_slots(waiters));
     if (now < paused_until) {
-        out.why = errc::backoff;
+        out.reason = errc::backoff;
         out.retry_in = std::chrono::ceil<microseconds>(paused_until - now);
     }
     else if (free <= 0)
@@ -129,19 +129,19 @@ async::task<permits> call_budget::impl::request_permits(const priority_class& pr
                               options.per_second * std::chrono::duration<double>(batch_window).count())))
             : callers;
     const int calls = tracks_slots() ? std::min(share, callers) : share;
-    const int mine = in_flight();
+    const int own_slots = in_flight();
     reported_at = steady::now();
     co_await pool.autocommit([&](db::transaction& tx) {
         const auto row = tx.exec(take_calls, options.provider, options.holder, calls, priority.is_urgent,
-            options.per_second, options.max_concurrent_total, mine, options.lease.count())[0];
+            options.per_second, options.max_concurrent_total, own_slots, options.lease.count())[0];
         out.calls = db::get<int>(row, "taken");
         out.retry_in = microseconds(db::get<std::int64_t>(row, "wait_us"));
         if (const auto quiet = db::get<std::int64_t>(row, "quiet_us"); quiet > 0) {
             out.retry_in = microseconds(quiet);
-            out.why = errc::backoff;
+            out.reason = errc::backoff;
         }
     }); // if in doubt: booked twice at worst; the next statement corrects the count
-    reported_slots = mine + out.calls;
+    reported_slots = own_slots + out.calls;
     if (out.calls > 0) {
         ready = std::exchange(out.calls, 0);
         good_from = steady::now() + std::exchange(out.retry_in, {});
@@ -207,16 +207,16 @@ void call_budget::impl::start_lease_renewal()
 async::task<void> call_budget::impl::report_held_slots()
 {
     const auto lock = co_await asking.acquire();
-    const int mine = held_slots();
-    if (mine == reported_slots && steady::now() < reported_at + options.lease / 3)
+    const int own_slots = held_slots();
+    if (own_slots == reported_slots && steady::now() < reported_at + options.lease / 3)
         co_return;
     reported_at = steady::now(); // if the database is down, retry after a third of the lease
     const auto body = [&](db::transaction& tx) {
-        tx.exec(hold_slots, options.provider, options.holder, mine, options.lease.count());
+        tx.exec(hold_slots, options.provider, options.holder, own_slots, options.lease.count());
     };
     try {
         co_await pool.autocommit(body);
-        reported_slots = mine;
+        reported_slots = own_slots;
     }
     catch (const std::exception& error) { // after any error, the next renewal retries
         log::debug("could not update the in-flight call count, will retry",
@@ -263,9 +263,9 @@ void call_budget::on_capacity_free(std::function<void()> call)
     impl_->on_free = std::move(call);
 }
 
-void call_budget::set_urgent_waiting(bool yes)
+void call_budget::set_urgent_waiting(bool is_waiting)
 {
-    impl_->urgent_waits = yes;
+    impl_->urgent_waits = is_waiting;
 }
 
 async::task<void> call_budget::pause(std::chrono::milliseconds duration)
@@ -277,7 +277,7 @@ async::task<void> call_budget::pause(std::chrono::milliseconds duration)
     if (!self->is_shared())
         co_return;
     ++self->pauses;
-    bool all_know = true;
+    bool is_pause_shared = true;
     const auto body = [&](db::transaction& tx) {
         tx.exec(pause_all, self->options.provider, duration.count(), self->options.recovery.count());
     };
@@ -285,11 +285,11 @@ async::task<void> call_budget::pause(std::chrono::milliseconds duration)
         co_await self->pool.transact(body);
     }
     catch (const base::dependency_down& error) {
-        all_know = false;
+        is_pause_shared = false;
         log::warning("could not share provider backoff with other instances",
             {{"provider", self->options.provider}, {"error", error.what()}});
     }
-    if (--self->pauses == 0 && all_know)
+    if (--self->pauses == 0 && is_pause_shared)
         self->paused_until = {}; // from now on the database holds the pause
 }
 

@@ -21,7 +21,7 @@ struct call_budget::impl : std::enable_shared_from_this<impl>
     {
         queue(const async::executor& ex, const std::string& provider, const priority_class& priority);
 
-        const priority_class& wanted;
+        const priority_class& priority_settings;
         async::semaphore query_lock;
         async::signal freed;
         metrics::histogram& waited;

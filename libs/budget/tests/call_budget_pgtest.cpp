@@ -41,10 +41,10 @@ struct fixture : testkit::database
     }
 
     // One more instance.
-    call_budget& add_instance(settings s)
+    call_budget& add_instance(settings options)
     {
-        s.holder = "test-" + std::to_string(budgets.size());
-        budgets.push_back(std::make_unique<call_budget>(loop.get_executor(), pool, std::move(s)));
+        options.holder = "test-" + std::to_string(budgets.size());
+        budgets.push_back(std::make_unique<call_budget>(loop.get_executor(), pool, std::move(options)));
         return *budgets.back();
     }
     call_budget& add_instance(double per_second, int at_once)
@@ -52,18 +52,18 @@ struct fixture : testkit::database
         return add_instance(make_settings(per_second, at_once));
     }
 
-    permit acquire(call_budget& b, std::size_t priority = usual)
+    permit acquire(call_budget& budget, std::size_t priority = usual)
     {
-        return testkit::run(loop, [&]() { return b.acquire(priority); }).value();
+        return testkit::run(loop, [&]() { return budget.acquire(priority); }).value();
     }
-    std::error_code acquire_error(call_budget& b, std::size_t priority = usual)
+    std::error_code acquire_error(call_budget& budget, std::size_t priority = usual)
     {
-        const auto entered = testkit::run(loop, [&]() { return b.acquire(priority); });
+        const auto entered = testkit::run(loop, [&]() { return budget.acquire(priority); });
         return entered.has_value() ? std::error_code() : entered.error().code;
     }
-    permits try_acquire(call_budget& b, std::size_t priority, int limit)
+    permits try_acquire(call_budget& budget, std::size_t priority, int limit)
     {
-        return testkit::run(loop, [&]() { return b.try_acquire(priority, limit); });
+        return testkit::run(loop, [&]() { return budget.try_acquire(priority, limit); });
     }
 
     void wait_until(std::function<bool()> done)
@@ -90,21 +90,21 @@ struct caller
     permit mine;
 };
 
-async::task<void> call(call_budget& b, std::size_t priority, caller& c)
+async::task<void> call(call_budget& budget, std::size_t priority, caller& state)
 {
     try {
-        auto entered = co_await b.acquire(priority);
-        c.mine = std::move(entered.value());
-        c.is_in = true;
+        auto entered = co_await budget.acquire(priority);
+        state.mine = std::move(entered.value());
+        state.is_in = true;
     }
     catch (const base::dependency_down&) {
-        c.failed = true;
+        state.failed = true;
     }
 }
 
-void begin(boost::asio::io_context& loop, call_budget& b, std::size_t priority, caller& c)
+void begin(boost::asio::io_context& loop, call_budget& budget, std::size_t priority, caller& state)
 {
-    boost::asio::co_spawn(loop, call(b, priority, c), boost::asio::detached);
+    boost::asio::co_spawn(loop, call(budget, priority, state), boost::asio::detached);
 }
 
 } // namespace
@@ -113,8 +113,8 @@ TEST_CASE_METHOD(fixture, "the concurrency limit holds across all instances")
 {
     auto& first = add_instance(10'000, 2);
     auto& second = add_instance(10'000, 2);
-    auto a = acquire(first);
-    auto b = acquire(second);
+    auto first_permit = acquire(first);
+    auto second_permit = acquire(second);
     CHECK(held_slots() == 2);
     caller waiting;
     begin(loop, first, usual, waiting);
@@ -122,11 +122,11 @@ TEST_CASE_METHOD(fixture, "the concurrency limit holds across all instances")
         return query_value("select bool_or(waiting_since is not null) from learning.call_holders") == "t";
     });
     CHECK_FALSE(waiting.is_in);
-    b.release(); // on the other instance
+    second_permit.release(); // on the other instance
     wait_until([&] { return waiting.is_in; });
     CHECK(held_slots() == 2);
     waiting.mine.release();
-    a.release();
+    first_permit.release();
     wait_until([&] { return held_slots() == 0; });
 }
 
@@ -138,8 +138,9 @@ TEST_CASE_METHOD(fixture, "starts are spaced by the rate, over all instances")
     const auto began = std::chrono::system_clock::now(); // as the database, which keeps the pause
     for (std::size_t i = 0; i < callers.size(); ++i)
         begin(loop, i % 2 == 0 ? first : second, usual, callers[i]);
-    wait_until(
-        [&] { return std::all_of(callers.begin(), callers.end(), [](const caller& c) { return c.is_in; }); });
+    wait_until([&] {
+        return std::all_of(callers.begin(), callers.end(), [](const caller& state) { return state.is_in; });
+    });
     // Five gaps of 50 ms; lateness of 50 ms may be made up for once.
     CHECK(std::chrono::system_clock::now() - began >= 195ms);
 }
@@ -150,9 +151,9 @@ TEST_CASE_METHOD(fixture, "instances that always want more take turns")
     auto& second = add_instance(10'000, 1);
     std::vector<int> order;
     int working = 4;
-    const auto work = [&](call_budget& b, int who) -> async::task<void> {
+    const auto work = [&](call_budget& budget, int who) -> async::task<void> {
         while (order.size() < 40) {
-            auto entered = co_await b.acquire(usual);
+            auto entered = co_await budget.acquire(usual);
             order.push_back(who);
             co_await async::sleep_for(5ms); // takes time
         }
@@ -181,23 +182,24 @@ TEST_CASE_METHOD(fixture, "callers that come together share their statements")
     std::vector<caller> callers(8);
     for (auto& c : callers)
         begin(loop, budget, usual, c);
-    wait_until(
-        [&] { return std::all_of(callers.begin(), callers.end(), [](const caller& c) { return c.is_in; }); });
+    wait_until([&] {
+        return std::all_of(callers.begin(), callers.end(), [](const caller& state) { return state.is_in; });
+    });
     CHECK(statements() - before == 2); // the first did not know yet that others would come
 }
 
 TEST_CASE_METHOD(fixture, "an urgent caller goes ahead of the others")
 {
     auto& budget = add_instance(10'000, 1);
-    auto mine = acquire(budget);
+    auto own_permit = acquire(budget);
     std::vector<caller> others(3);
     for (auto& c : others)
         begin(loop, budget, usual, c);
     caller person;
     begin(loop, budget, urgent, person);
-    mine.release();
+    own_permit.release();
     wait_until([&] { return person.is_in; });
-    CHECK(std::none_of(others.begin(), others.end(), [](const caller& c) { return c.is_in; }));
+    CHECK(std::none_of(others.begin(), others.end(), [](const caller& state) { return state.is_in; }));
     person.mine.release();
     for (auto& c : others) {
         wait_until([&] { return c.is_in; });
@@ -209,7 +211,7 @@ TEST_CASE_METHOD(fixture, "an urgent call of one instance goes ahead of the othe
 {
     auto& first = add_instance(10'000, 1);
     auto& second = add_instance(10'000, 1);
-    auto mine = acquire(first);
+    auto own_permit = acquire(first);
     caller person, other;
     begin(loop, second, urgent, person);
     wait_until([&] {
@@ -219,7 +221,7 @@ TEST_CASE_METHOD(fixture, "an urgent call of one instance goes ahead of the othe
     // The urgent marker lasts 300 ms and is renewed; a slow check would miss it.
     sql("update learning.call_budgets set urgent_priority_until = clock_timestamp() + interval '3 seconds'");
     begin(loop, first, usual, other);
-    mine.release();
+    own_permit.release();
     wait_until([&] { return person.is_in; });
     CHECK_FALSE(other.is_in);
     person.mine.release();
@@ -241,10 +243,10 @@ TEST_CASE_METHOD(fixture, "the slots of a killed instance are freed when their l
 {
     boost::asio::io_context dead; // runs no more once the call is in flight
     db::pool its_pool(dead.get_executor(), settings_as("stepik-sync"));
-    auto s = make_settings(10'000, 1);
-    s.holder = "killed";
-    s.lease = 200ms;
-    call_budget killed(dead.get_executor(), its_pool, s);
+    auto options = make_settings(10'000, 1);
+    options.holder = "killed";
+    options.lease = 200ms;
+    call_budget killed(dead.get_executor(), its_pool, options);
     auto lost = testkit::run(dead, [&]() { return killed.acquire(usual); }).value();
     auto& second = add_instance(10'000, 1);
     auto found = acquire(second);
@@ -259,11 +261,11 @@ TEST_CASE_METHOD(fixture, "the slots of a killed instance are freed when their l
 
 TEST_CASE_METHOD(fixture, "a slot stays taken for as long as its call lasts")
 {
-    auto s = make_settings(10'000, 1);
-    s.lease = 3s;
-    auto& first = add_instance(s);
-    auto& second = add_instance(s);
-    auto mine = acquire(first);
+    auto options = make_settings(10'000, 1);
+    options.lease = 3s;
+    auto& first = add_instance(options);
+    auto& second = add_instance(options);
+    auto own_permit = acquire(first);
     // Renewals are counted instead of waited out: a clock that is set forward ends any lease.
     for (int renewals = 0; renewals < 4; ++renewals) { // three in a lease
         const auto ends = [&] { return query_value("select max(held_until) from learning.call_holders"); };
@@ -272,7 +274,7 @@ TEST_CASE_METHOD(fixture, "a slot stays taken for as long as its call lasts")
     }
     CHECK(try_acquire(second, usual, 1).calls == 0);
     CHECK(held_slots() == 1);
-    mine.release();
+    own_permit.release();
     auto next = acquire(second);
 }
 
@@ -315,7 +317,7 @@ TEST_CASE_METHOD(fixture, "queued callers time out when no slot becomes free")
     auto s = make_settings(10'000, 1);
     s.priorities[usual].max_wait = 300ms;
     auto& budget = add_instance(s);
-    auto mine = acquire(budget);
+    auto own_permit = acquire(budget);
     int reported = 0;
     const auto wait = [&]() -> async::task<void> {
         const auto entered = co_await budget.acquire(usual);
@@ -332,7 +334,7 @@ TEST_CASE_METHOD(fixture, "queued callers time out when no slot becomes free")
 TEST_CASE_METHOD(fixture, "stopping releases all waiting callers")
 {
     auto& budget = add_instance(10'000, 1);
-    auto mine = acquire(budget);
+    auto own_permit = acquire(budget);
     caller waiting, person, late;
     begin(loop, budget, usual, waiting);
     begin(loop, budget, urgent, person);
@@ -344,10 +346,10 @@ TEST_CASE_METHOD(fixture, "stopping releases all waiting callers")
 
 TEST_CASE_METHOD(fixture, "a worker learns how many calls it may make, and how many are kept for urgent ones")
 {
-    auto s = make_settings(100, 0);
-    s.max_concurrent = 8;
-    s.reserved_for_urgent = 2;
-    auto& budget = add_instance(s);
+    auto options = make_settings(100, 0);
+    options.max_concurrent = 8;
+    options.reserved_for_urgent = 2;
+    auto& budget = add_instance(options);
     int woken = 0;
     budget.on_capacity_free([&] { ++woken; });
     CHECK(try_acquire(budget, usual, 20).calls == 5); // what 100 a second are in 50 ms
@@ -368,12 +370,12 @@ TEST_CASE_METHOD(fixture, "a worker learns how many calls it may make, and how m
 
 TEST_CASE_METHOD(fixture, "an open circuit blocks all calls, and then allows one trial call")
 {
-    auto s = make_settings(10'000, 4);
+    auto options = make_settings(10'000, 4);
     std::string state = "open";
-    s.circuit = [&] { return state; };
-    auto& budget = add_instance(s);
+    options.circuit = [&] { return state; };
+    auto& budget = add_instance(options);
     CHECK(acquire_error(budget) == errc::circuit_open);
-    CHECK(try_acquire(budget, urgent, 4).why == errc::circuit_open);
+    CHECK(try_acquire(budget, urgent, 4).reason == errc::circuit_open);
     state = "trial";
     auto trial = acquire(budget);
     CHECK(acquire_error(budget) == errc::circuit_open);

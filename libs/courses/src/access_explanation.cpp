@@ -11,13 +11,13 @@
 namespace coursegate::courses {
 namespace {
 
-using texts::say;
+using texts::msg;
 
-constexpr auto solve_tasks = say("Solve the tasks in this lesson on Stepik.");
-constexpr auto write_to_author = say("Contact the course author: {contact}");
-constexpr auto ask_for_code = say("Ask the course author for a code: {contact}");
-constexpr auto closed_course = say("The author has closed “{course}” for you.");
-constexpr auto ask_admin = say("Ask a site admin to link your Stepik account.");
+constexpr auto solve_tasks = msg("Solve the tasks in this lesson on Stepik.");
+constexpr auto write_to_author = msg("Contact the course author: {contact}");
+constexpr auto ask_for_code = msg("Ask the course author for a code: {contact}");
+constexpr auto closed_course = msg("The author has closed “{course}” for you.");
+constexpr auto ask_admin = msg("Ask a site admin to link your Stepik account.");
 
 struct explanation_texts
 {
@@ -25,13 +25,13 @@ struct explanation_texts
 };
 
 constexpr explanation_texts no_devices{
-    say("The video for “{lesson}” is unlocked, but you have reached the device limit. It plays "
+    msg("The video for “{lesson}” is unlocked, but you have reached the device limit. It plays "
         "only on devices you have already used."),
-    say("Watch on one of those devices, or ask the course author to allow more.")};
+    msg("Watch on one of those devices, or ask the course author to allow more.")};
 
 constexpr explanation_texts no_connection{
-    say("The video for “{lesson}” is waiting for a connection to Boomstream. The author can see this problem."),
-    say("The video will unlock automatically when the connection is restored.")};
+    msg("The video for “{lesson}” is waiting for a connection to Boomstream. The author can see this problem."),
+    msg("The video will unlock automatically when the connection is restored.")};
 
 explanation_texts texts_for_unavailable_video(const access_trail& trail)
 {
@@ -39,13 +39,13 @@ explanation_texts texts_for_unavailable_video(const access_trail& trail)
         return is_unavailable(trail, part);
     })->status;
     if (status == video_status::processing)
-        return {say("Boomstream is still processing the video for “{lesson}”."),
-            say("Check back in a few minutes.")};
+        return {msg("Boomstream is still processing the video for “{lesson}”."),
+            msg("Check back in a few minutes.")};
     return {
         status == video_status::missing
-            ? say("The video for “{lesson}” is missing from Boomstream.")
-            : say("The video for “{lesson}” cannot play, because the author has to add it to the course in Boomstream."),
-        say("You keep your access. The author can see this problem.")};
+            ? msg("The video for “{lesson}” is missing from Boomstream.")
+            : msg("The video for “{lesson}” cannot play, because the author has to add it to the course in Boomstream."),
+        msg("You keep your access. The author can see this problem.")};
 }
 
 // NOLINTNEXTLINE(readability-function-size): this is a table.
@@ -56,146 +56,146 @@ explanation_texts texts_for_stage(stage current_stage, const access_trail& trail
         if (std::any_of(trail.grants.begin(), trail.grants.end(),
                 [](const trail_grant& g) { return g.has_no_devices; }))
             return {no_devices.sentence, write_to_author};
-        return {say("The video for “{lesson}” is unlocked."), say("Open the lesson to watch it.")};
+        return {msg("The video for “{lesson}” is unlocked."), msg("Open the lesson to watch it.")};
     case stage::revoked:
         return {trail.decision && trail.decision->message_to_student
-                    ? say("Access to the video for “{lesson}” was revoked: {reason}")
-                    : say("The video for “{lesson}” is locked."),
+                    ? msg("Access to the video for “{lesson}” was revoked: {reason}")
+                    : msg("The video for “{lesson}” is locked."),
             write_to_author};
     case stage::access_ended:
-        return {say("Access to the videos in “{course}” expired on {date}."), write_to_author};
+        return {msg("Access to the videos in “{course}” expired on {date}."), write_to_author};
     case stage::course_closed:
         return {closed_course, write_to_author};
     case stage::no_video:
-        if (trail.course.archived_at && !trail.current_verdict.open)
-            return {say("“{lesson}” has no video yet."),
-                say("You can watch the videos that you have already unlocked.")};
-        return {say("“{lesson}” has no video yet."),
-            say("Continue the course. The video will unlock automatically when the author adds it.")};
+        if (trail.course.archived_at && !trail.verdict.open)
+            return {msg("“{lesson}” has no video yet."),
+                msg("You can watch the videos that you have already unlocked.")};
+        return {msg("“{lesson}” has no video yet."),
+            msg("Continue the course. The video will unlock automatically when the author adds it.")};
     case stage::no_subscription:
-        return {say("The author has not finished setting up the video for “{lesson}”."),
-            say("No action is needed. The author can see this problem.")};
+        return {msg("The author has not finished setting up the video for “{lesson}”."),
+            msg("No action is needed. The author can see this problem.")};
     case stage::no_account:
-        return {say("You are on Stepik, but you also need an account on this site to unlock videos."),
-            say("Sign up to automatically unlock every lesson you have already passed.")};
+        return {msg("You are on Stepik, but you also need an account on this site to unlock videos."),
+            msg("Sign up to automatically unlock every lesson you have already passed.")};
     case stage::no_stepik_account:
-        return {say("Your Stepik account is not linked, so we cannot see which lessons you have passed."),
-            say("Connect Stepik")};
+        return {msg("Your Stepik account is not linked, so we cannot see which lessons you have passed."),
+            msg("Connect Stepik")};
     case stage::no_code:
         return {
-            say("You do not have a Boomstream code yet. It is required to unlock the video."), ask_for_code};
+            msg("You do not have a Boomstream code yet. It is required to unlock the video."), ask_for_code};
     case stage::course_paused:
         if (trail.course.archived_at)
-            return {say("“{course}” is archived, so no new videos unlock."),
-                say("You can watch the videos that you have already unlocked.")};
-        return {say("The author has paused “{course}”."),
-            say("Lessons you have passed will unlock automatically when the course resumes.")};
+            return {msg("“{course}” is archived, so no new videos unlock."),
+                msg("You can watch the videos that you have already unlocked.")};
+        return {msg("The author has paused “{course}”."),
+            msg("Lessons you have passed will unlock automatically when the course resumes.")};
     case stage::not_enrolled:
-        return {say("You are not enrolled in “{course}” on Stepik."),
-            say("Enroll in the course on Stepik with your linked account.")};
+        return {msg("You are not enrolled in “{course}” on Stepik."),
+            msg("Enroll in the course on Stepik with your linked account.")};
     case stage::not_checked:
-        return {say("Checking your progress on Stepik…"),
-            say("Your progress is safe. Lessons you have passed will unlock automatically.")};
+        return {msg("Checking your progress on Stepik…"),
+            msg("Your progress is safe. Lessons you have passed will unlock automatically.")};
     case stage::not_connected:
         return {
             trail.enrollment
-                ? say("We cannot sync your progress until you connect Stepik. Your unlocked videos remain "
+                ? msg("We cannot sync your progress until you connect Stepik. Your unlocked videos remain "
                       "available.")
-                : say("Connect Stepik once so we can see which lessons you have passed."),
-            say("Connect Stepik")};
+                : msg("Connect Stepik once so we can see which lessons you have passed."),
+            msg("Connect Stepik")};
     case stage::left_course:
-        return {say("You have left “{course}” on Stepik. Unlocked videos remain available, but no new ones "
+        return {msg("You have left “{course}” on Stepik. Unlocked videos remain available, but no new ones "
                     "will unlock."),
-            say("Enroll in the course again to pick up where you left off.")};
+            msg("Enroll in the course again to pick up where you left off.")};
     case stage::teaches:
-        return {say("You teach this course, so Stepik does not track your progress."),
-            trail.may_open_own ? say("Grant yourself access to the lessons you need.")
-                               : say("Ask the course author to unlock lessons for you.")};
+        return {msg("You teach this course, so Stepik does not track your progress."),
+            trail.may_open_own ? msg("Grant yourself access to the lessons you need.")
+                               : msg("Ask the course author to unlock lessons for you.")};
     case stage::stepik_unreadable:
-        return {say("We cannot sync your progress from Stepik right now. The author can see this problem."),
-            say("Your progress is safe. Lessons you have passed will unlock automatically.")};
+        return {msg("We cannot sync your progress from Stepik right now. The author can see this problem."),
+            msg("Your progress is safe. Lessons you have passed will unlock automatically.")};
     case stage::purchase_required:
-        return {say("Buy to unlock the video for “{lesson}”."), say("Buy")};
+        return {msg("Buy to unlock the video for “{lesson}”."), msg("Buy")};
     case stage::steps_missing:
         if (!trail.progress)
-            return {say("The video unlocks when you solve all tasks in “{lesson}”."), solve_tasks};
-        return {say("The video unlocks when you solve all tasks in “{lesson}”: {passed} of {total} so far."),
-            say("Solve step {step} of this lesson on Stepik.")};
+            return {msg("The video unlocks when you solve all tasks in “{lesson}”."), solve_tasks};
+        return {msg("The video unlocks when you solve all tasks in “{lesson}”: {passed} of {total} so far."),
+            msg("Solve step {step} of this lesson on Stepik.")};
     case stage::waiting_for_review:
         return {
-            say("Your work in “{lesson}” is waiting for review on Stepik. The video unlocks when it is accepted."),
-            say("Check the review on Stepik")};
+            msg("Your work in “{lesson}” is waiting for review on Stepik. The video unlocks when it is accepted."),
+            msg("Check the review on Stepik")};
     case stage::no_attempts_left:
         return {
-            say("You have no attempts left for a task in “{lesson}”, so only the author can unlock its video."),
+            msg("You have no attempts left for a task in “{lesson}”, so only the author can unlock its video."),
             write_to_author};
     case stage::tasks_not_open:
-        return {say("“{lesson}” opens on Stepik on {day} at {time}."), say("Check back on that date.")};
+        return {msg("“{lesson}” opens on Stepik on {day} at {time}."), msg("Check back on that date.")};
     case stage::tasks_closed:
         return {
-            say("The tasks in “{lesson}” closed on Stepik on {day}, so only the author can unlock its video."),
+            msg("The tasks in “{lesson}” closed on Stepik on {day}, so only the author can unlock its video."),
             write_to_author};
     case stage::waits_for_days:
-        return {say("The video for “{lesson}” unlocks on {date}."), say("Check back on that date.")};
+        return {msg("The video for “{lesson}” unlocks on {date}."), msg("Check back on that date.")};
     case stage::scheduled:
-        if (trail.course.has_ended(trail.current_verdict.not_before.value_or(trail.now)))
-            return {say("The video for “{lesson}” unlocks on {time}, but your access ends before that."),
+        if (trail.course.has_ended(trail.verdict.not_before.value_or(trail.now)))
+            return {msg("The video for “{lesson}” unlocks on {time}, but your access ends before that."),
                 write_to_author};
-        return {say("The video for “{lesson}” unlocks on {time}."), say("It will unlock automatically.")};
+        return {msg("The video for “{lesson}” unlocks on {time}."), msg("It will unlock automatically.")};
     case stage::waits_for_previous:
-        return {say("The video for “{lesson}” unlocks together with “{previous}”."),
-            trail.is_previous_blocked ? say("The page of “{previous}” says what it is waiting for.")
-                                      : say("Pass “{previous}” on Stepik.")};
+        return {msg("The video for “{lesson}” unlocks together with “{previous}”."),
+            trail.is_previous_blocked ? msg("The page of “{previous}” says what it is waiting for.")
+                                      : msg("Pass “{previous}” on Stepik.")};
     case stage::waits_for_author:
-        return {say("The author unlocks the video for “{lesson}” manually."), write_to_author};
+        return {msg("The author unlocks the video for “{lesson}” manually."), write_to_author};
     case stage::cannot_be_passed:
-        return {say("“{lesson}” has no tasks, so only the author can unlock its video."), write_to_author};
+        return {msg("“{lesson}” has no tasks, so only the author can unlock its video."), write_to_author};
     case stage::not_in_course:
-        return {say("“{lesson}” is no longer part of “{course}” on Stepik."),
-            say("Continue with the next lesson.")};
+        return {msg("“{lesson}” is no longer part of “{course}” on Stepik."),
+            msg("Continue with the next lesson.")};
     case stage::pending:
         if (trail.is_entitlement_only())
-            return {say("The video for “{lesson}” is queued and will unlock soon."),
-                say("Your videos unlock one at a time, in course order. Open a lesson to unlock its video "
+            return {msg("The video for “{lesson}” is queued and will unlock soon."),
+                msg("Your videos unlock one at a time, in course order. Open a lesson to unlock its video "
                     "first.")};
         if (!trail.progress || !trail.progress->passed) { // the texts below speak of a pass
             if (trail.provider && !trail.provider->ok)
                 return no_connection;
-            return {say("The video for “{lesson}” is queued and will unlock soon."),
-                say("Your video will unlock automatically.")};
+            return {msg("The video for “{lesson}” is queued and will unlock soon."),
+                msg("Your video will unlock automatically.")};
         }
         if (trail.provider && trail.provider->is_paused)
-            return {say("You passed “{lesson}”. New videos are delayed today due to Boomstream maintenance."),
-                say("Your video will unlock automatically.")};
+            return {msg("You passed “{lesson}”. New videos are delayed today due to Boomstream maintenance."),
+                msg("Your video will unlock automatically.")};
         if (trail.provider && !trail.provider->ok)
             return {
-                say("You passed “{lesson}”, but Boomstream is not responding. The author can see this problem."),
-                say("The video will unlock automatically when the connection is restored.")};
-        return {say("You passed “{lesson}”. Its video is queued and will unlock soon."),
-            say("Check back in a few minutes.")};
+                msg("You passed “{lesson}”, but Boomstream is not responding. The author can see this problem."),
+                msg("The video will unlock automatically when the connection is restored.")};
+        return {msg("You passed “{lesson}”. Its video is queued and will unlock soon."),
+            msg("Check back in a few minutes.")};
     case stage::requested:
-        return {say("The video for “{lesson}” is unlocking now."), say("Reload the page in a minute.")};
+        return {msg("The video for “{lesson}” is unlocking now."), msg("Reload the page in a minute.")};
     case stage::retrying:
-        return {say("The video for “{lesson}” failed to unlock. The next attempt is in {minutes} min."),
-            say("We will retry automatically.")};
+        return {msg("The video for “{lesson}” failed to unlock. The next attempt is in {minutes} min."),
+            msg("We will retry automatically.")};
     case stage::needs_author:
-        return {say("The video for “{lesson}” could not be unlocked. The author needs to fix this."),
+        return {msg("The video for “{lesson}” could not be unlocked. The author needs to fix this."),
             write_to_author};
     case stage::video_unavailable:
         return texts_for_unavailable_video(trail);
     case stage::being_decided:
         if (trail.provider && !trail.provider->ok)
             return no_connection;
-        return {say("All set. The video for “{lesson}” is about to unlock."),
-            say("Reload the page in a minute.")};
+        return {msg("All set. The video for “{lesson}” is about to unlock."),
+            msg("Reload the page in a minute.")};
     }
     throw std::logic_error("courses: unhandled stage");
 }
 
 // "12": minutes from now, at least 1. No clock time: the reader's zone is not known here.
-std::string minutes_until(base::time_point now, base::time_point then)
+std::string minutes_until(base::time_point now, base::time_point deadline)
 {
-    const auto left = std::chrono::ceil<std::chrono::minutes>(then - now).count();
+    const auto left = std::chrono::ceil<std::chrono::minutes>(deadline - now).count();
     return std::to_string(std::max<std::int64_t>(1, left));
 }
 
@@ -240,14 +240,14 @@ std::string caveat_text(const texts::localizer& tr, const next_task& task)
 {
     return tr.text(
         task.exhausted_position
-            ? say("You have no attempts left for step {step}, so you will also need the author’s help.")
-            : say("Step {step} counts as solved only after its review."),
+            ? msg("You have no attempts left for step {step}, so you will also need the author’s help.")
+            : msg("Step {step} counts as solved only after its review."),
         {{"step", std::to_string(task.exhausted_position.value_or(*task.step.position))}});
 }
 
 std::string format_unlock_date(const texts::localizer& tr, const access_trail& trail)
 {
-    return tr.with_full_dates().format_event_time(trail.current_verdict.not_before.value_or(trail.now));
+    return tr.with_full_dates().format_event_time(trail.verdict.not_before.value_or(trail.now));
 }
 
 // The page that offers the lesson. The link names the lesson for the slice that reserves the course.
@@ -283,8 +283,8 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
             *out.link += "&lesson=" + std::to_string(trail.lesson.id);
         out.to_author = true;
         if (author.label.empty())
-            action = action == ask_for_code ? say("Ask the course author for a code.")
-                                            : say("Contact the course author.");
+            action = action == ask_for_code ? msg("Ask the course author for a code.")
+                                            : msg("Contact the course author.");
         args.emplace_back("contact", author.label);
     }
     if (current_stage == stage::waits_for_previous && !trail.is_previous_blocked)
@@ -319,15 +319,15 @@ access_explanation explain_stage(const texts::localizer& tr, const access_trail&
     if (current_stage == stage::steps_missing && task.has_caveat())
         out.sentence += " " + caveat_text(tr, task);
     if (current_stage == stage::open && trail.is_entitlement_only() && !trail.entitlement->cause.empty())
-        out.sentence = tr.text(say("The video for “{lesson}” is unlocked ({cause})."),
+        out.sentence = tr.text(msg("The video for “{lesson}” is unlocked ({cause})."),
             {{"lesson", trail.lesson.name()}, {"cause", tr.text(trail.entitlement->cause)}});
     if (current_stage == stage::open && trail.decision && trail.decision->message_to_student)
         out.sentence += " " + *trail.decision->message_to_student;
     if (trail.closure && trail.closure->message_to_student)
         out.sentence += " " + *trail.closure->message_to_student;
     out.sentence = with_unlock_date(out.sentence, unlock_date_note(tr, trail), current_stage);
-    if (!trail.closure && trail.current_verdict.has_lost_access)
-        out.sentence = tr.text(say("Your access has ended.")) + " " + out.sentence;
+    if (!trail.closure && trail.verdict.has_lost_access)
+        out.sentence = tr.text(msg("Your access has ended.")) + " " + out.sentence;
     out.action = tr.text(action, args);
     return out;
 }
@@ -347,20 +347,20 @@ access_explanation explain_access(const texts::localizer& tr, const access_trail
 access_explanation explain_expired_access(const texts::localizer& tr, const expired_access& expired)
 {
     auto sentence =
-        tr.text(say("Your access expired on {date}."), {{"date", tr.format_day(expired.expired_at)}});
+        tr.text(msg("Your access expired on {date}."), {{"date", tr.format_day(expired.expired_at)}});
     if (expired.offer_path.empty())
         return {std::move(sentence), ""};
     return {
-        std::move(sentence), tr.text(expired.was_bought ? say("Buy again") : say("Buy")), expired.offer_path};
+        std::move(sentence), tr.text(expired.was_bought ? msg("Buy again") : msg("Buy")), expired.offer_path};
 }
 
 std::string unlock_date_note(const texts::localizer& tr, const access_trail& trail)
 {
-    const auto& ruling = trail.current_verdict;
-    if (!ruling.not_before || ruling.reason == reason::scheduled || trail.course.archived_at)
+    const auto& verdict = trail.verdict;
+    if (!verdict.not_before || verdict.reason == reason::scheduled || trail.course.archived_at)
         return {};
     return tr.text(
-        say("The video will not unlock before {time}."), {{"time", format_unlock_date(tr, trail)}});
+        msg("The video will not unlock before {time}."), {{"time", format_unlock_date(tr, trail)}});
 }
 
 access_explanation explain_no_courses(
@@ -368,19 +368,19 @@ access_explanation explain_no_courses(
 {
     if (!student.unchecked_courses.empty() &&
         (link_stepik.empty() || !student.stepik_user_id || student.courses_to_connect.empty()))
-        return {tr.text(say("Checking your progress on Stepik…")), ""};
+        return {tr.text(msg("Checking your progress on Stepik…")), ""};
     if (!link_stepik.empty() && (!student.stepik_user_id || !student.courses_to_connect.empty()))
-        return {tr.text(say("Connect Stepik once so we can see which lessons you have passed.")),
-            tr.text(say("Connect Stepik")), std::string(link_stepik)};
+        return {tr.text(msg("Connect Stepik once so we can see which lessons you have passed.")),
+            tr.text(msg("Connect Stepik")), std::string(link_stepik)};
     if (!student.stepik_user_id)
-        return {tr.text(say("Your Stepik account is not linked, so we cannot see your courses.")),
+        return {tr.text(msg("Your Stepik account is not linked, so we cannot see your courses.")),
             tr.text(ask_admin)};
-    const auto sentence = tr.text(say("You are not enrolled in any of our courses on Stepik yet."));
+    const auto sentence = tr.text(msg("You are not enrolled in any of our courses on Stepik yet."));
     if (link_stepik.empty())
         return {sentence,
-            tr.text(say(
+            tr.text(msg(
                 "Enroll in your course on Stepik with your linked account. The course will appear here within minutes."))};
-    return {sentence, tr.text(say("I use a different Stepik account")), "/profile/identities#method-stepik"};
+    return {sentence, tr.text(msg("I use a different Stepik account")), "/profile/identities#method-stepik"};
 }
 
 access_explanation explain_closure(
@@ -397,8 +397,8 @@ std::string access_expiry_text(const texts::localizer& tr, const course& course)
     constexpr std::chrono::days near{7}; // the same period as the notification about the end of access
     if (!course.access_until || *course.access_until - tr.now() > near)
         return {};
-    return tr.text(course.has_ended(tr.now()) ? say("Video access expired on {date}")
-                                              : say("Videos available until {date}"),
+    return tr.text(course.has_ended(tr.now()) ? msg("Video access expired on {date}")
+                                              : msg("Videos available until {date}"),
         {{"date", course.has_ended(tr.now()) ? tr.format_day(*course.access_until)
                                              : tr.format_last_day(*course.access_until)}});
 }

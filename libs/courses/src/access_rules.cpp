@@ -49,7 +49,7 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
         conditions.has_tasks = lesson.gradable_steps > 0;
         conditions.rule = rule.rule;
         conditions.days = rule.days.value_or(0);
-        conditions.passes_too = rule.scope == "default";
+        conditions.pass_also_unlocks = rule.scope == "default";
         if (conditions.rule == rule_kind::with_previous && !conditions.has_tasks)
             conditions.begins_at = lesson.begins_at;
         conditions.not_before = lesson.not_before();

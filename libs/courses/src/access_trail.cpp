@@ -58,7 +58,7 @@ std::optional<stage> stage_of_grants(const access_trail& trail)
         return stage::requested;
     if (any([](const trail_grant& g) { return g.state == grant_state::pending; }))
         return stage::pending;
-    if (trail.current_verdict.open && !trail.current_verdict.missing &&
+    if (trail.verdict.open && !trail.verdict.missing &&
         std::ranges::any_of(trail.media, [&](const media_part& part) { return awaits_code(trail, part); }))
         return stage::pending;
     return std::nullopt;
@@ -90,7 +90,7 @@ stage stage_of_tasks(const access_trail& trail)
 // The stage that follows from the verdict, when the grants decide nothing.
 stage stage_of_reason(reason why, const access_trail& trail)
 {
-    if (trail.course.archived_at && !trail.current_verdict.open && why != reason::locked_manually &&
+    if (trail.course.archived_at && !trail.verdict.open && why != reason::locked_manually &&
         why != reason::access_ended)
         return stage::course_paused; // nothing that the student does would unlock the lesson
     if (waits_for_stepik(why) && trail.student.must_connect_for(trail.course.id))
@@ -219,18 +219,18 @@ std::string describe_decision(const access_trail& trail, const trail_decision& d
     const auto why = parse_reason(decision.reason);
     if (!why)
         return {};
-    reason_details about;
-    about.previous_id = trail.previous ? trail.previous->id : 0;
-    about.days = trail.rule.days.value_or(0);
-    about.opens_at = *why == reason::scheduled ? trail.current_verdict.not_before : unlock_date(trail);
-    about.by = decision.by.value_or("?");
-    about.because = decision.because.value_or("?");
+    reason_details details;
+    details.previous_id = trail.previous ? trail.previous->id : 0;
+    details.days = trail.rule.days.value_or(0);
+    details.opens_at = *why == reason::scheduled ? trail.verdict.not_before : unlock_date(trail);
+    details.by = decision.by.value_or("?");
+    details.because = decision.because.value_or("?");
     if (*why == reason::entitled) {
-        about.by = trail.entitlement ? trail.entitlement->slice : "?";
-        about.because = trail.entitlement ? trail.entitlement->source : "";
+        details.by = trail.entitlement ? trail.entitlement->slice : "?";
+        details.because = trail.entitlement ? trail.entitlement->source : "";
     }
-    about.has_lost_access = !decision.open && trail.current_verdict.has_lost_access;
-    return describe_decision(*why, about);
+    details.has_lost_access = !decision.open && trail.verdict.has_lost_access;
+    return describe_decision(*why, details);
 }
 
 stage stage_of(const access_trail& trail)
@@ -239,20 +239,19 @@ stage stage_of(const access_trail& trail)
         return stage::course_closed;
     // A manual close, the end of access or the lesson's removal from the course overrides everything else
     // until it is undone.
-    if (trail.current_verdict.reason == reason::locked_manually ||
-        trail.current_verdict.reason == reason::access_ended ||
-        trail.current_verdict.reason == reason::not_in_course)
-        return stage_of_reason(trail.current_verdict.reason, trail);
+    if (trail.verdict.reason == reason::locked_manually || trail.verdict.reason == reason::access_ended ||
+        trail.verdict.reason == reason::not_in_course)
+        return stage_of_reason(trail.verdict.reason, trail);
     if (trail.media.empty())
         return trail.lesson.is_removed ? stage::not_in_course : stage::no_video;
     // A grant that has not been requested from Boomstream yet counts only while the current verdict is open;
     // otherwise it is withdrawn. One that is to be revoked does not count, however far Boomstream is with that.
     const bool is_requested =
-        trail.current_verdict.action != access_action::revoke &&
+        trail.verdict.action != access_action::revoke &&
         std::any_of(trail.grants.begin(), trail.grants.end(), [](const trail_grant& g) {
             return g.state == grant_state::requested || g.state == grant_state::confirmed;
         });
-    if (trail.current_verdict.open || is_requested)
+    if (trail.verdict.open || is_requested)
         if (const auto settled = stage_of_grants(trail))
             return *settled;
     // One of several videos may lack a subscription while the others are unlocked.
@@ -260,11 +259,10 @@ stage stage_of(const access_trail& trail)
             [&](const media_part& part) { return !subscription_of(trail, part); }))
         return stage::no_subscription;
     // A student who has left, teaches or has to buy is told so, whatever else is missing.
-    if (trail.current_verdict.reason == reason::left_course ||
-        trail.current_verdict.reason == reason::teaches ||
-        trail.current_verdict.reason == reason::purchase_required)
-        return stage_of_reason(trail.current_verdict.reason, trail);
-    return stage_of_reason(trail.current_verdict.missing.value_or(trail.current_verdict.reason), trail);
+    if (trail.verdict.reason == reason::left_course || trail.verdict.reason == reason::teaches ||
+        trail.verdict.reason == reason::purchase_required)
+        return stage_of_reason(trail.verdict.reason, trail);
+    return stage_of_reason(trail.verdict.missing.value_or(trail.verdict.reason), trail);
 }
 
 bool is_blocked_by_tasks(stage current_stage)

@@ -90,7 +90,7 @@ std::optional<reason> missing_prerequisite(const lesson_context& context, bool h
 // --- The first table: what unlocks the lesson ---
 
 // A lesson that only an entitlement unlocks does not unlock the next one, or buying it would give both.
-ruling find_basis(const lesson_context& context, const ruling& rule)
+rule_result find_basis(const lesson_context& context, const rule_result& rule)
 {
     using enum entitlement_kind;
     const auto& facts = context.facts;
@@ -122,7 +122,7 @@ ruling find_basis(const lesson_context& context, const ruling& rule)
 
 // --- What is recorded. The table names one basis, but each holder keeps the lesson on its own terms. ---
 
-std::vector<unlock> list_earned(const lesson_context& context, const ruling& rule)
+std::vector<unlock> list_earned(const lesson_context& context, const rule_result& rule)
 {
     std::vector<unlock> out;
     const auto add = [&](unlock holder, reason basis, std::optional<std::size_t> entitlement = {}) {
@@ -146,7 +146,7 @@ std::vector<unlock> list_earned(const lesson_context& context, const ruling& rul
 }
 
 // A lesson that follows this one has its holders, apart from those who have only bought it.
-std::vector<unlock> list_holders(const lesson_status& facts, const ruling& rule)
+std::vector<unlock> list_holders(const lesson_status& facts, const rule_result& rule)
 {
     auto out = rule.holders;
     const auto add = [&](std::optional<std::int64_t> stepik_user_id, std::optional<base::uuid> request_id) {
@@ -166,7 +166,7 @@ std::vector<unlock> list_holders(const lesson_status& facts, const ruling& rule)
 // --- The second table: what the student gets ---
 
 verdict decide_status(
-    const lesson_context& context, const ruling& found, std::optional<reason> missing, bool has_expired)
+    const lesson_context& context, const rule_result& found, std::optional<reason> missing, bool has_expired)
 {
     using enum access_action;
     const auto& [course, lesson, student, facts, now] = context;
@@ -244,10 +244,10 @@ std::vector<verdict> evaluate_access(const course& course, const std::vector<unl
     std::vector<verdict> verdicts;
     verdicts.reserve(lessons.size());
     std::optional<std::size_t> previous;
-    ruling previous_ruling;
+    rule_result previous_result;
     for (std::size_t i = 0; i < lessons.size(); ++i) {
         const lesson_context context{course, lessons[i], student, student.lessons[i], now};
-        const auto rule = apply_rule_and_date(context, previous ? &previous_ruling : nullptr);
+        const auto rule = apply_rule_and_date(context, previous ? &previous_result : nullptr);
         const auto found = find_basis(context, rule);
         const auto missing = missing_prerequisite(context, found.unlocks);
         const auto ends_at = end_of_lesson(context);
@@ -261,11 +261,11 @@ std::vector<verdict> evaluate_access(const course& course, const std::vector<unl
         verdict.ends_at = ends_at;
         if (!lessons[i].is_removed) { // a vanished lesson is never the previous lesson
             previous = i;
-            previous_ruling = found;
-            previous_ruling.holders = list_holders(context.facts, rule);
+            previous_result = found;
+            previous_result.holders = list_holders(context.facts, rule);
             if (found
                     .unlocks) // Although it is bought, the next lesson follows it only from the day of its rule.
-                previous_ruling.opens_at = rule.opens_at;
+                previous_result.opens_at = rule.opens_at;
         }
     }
     return verdicts;

@@ -9,7 +9,7 @@
 namespace coursegate::courses {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 bool is_just_earned(const access_trail& trail)
 {
@@ -26,7 +26,7 @@ std::string solved_tasks_text(const texts::localizer& tr, int solved, int total)
 {
     if (total == 0)
         return {};
-    return tr.plural(say("Solved {passed} of {n} task"), say("Solved {passed} of {n} tasks"), total,
+    return tr.plural(msg("Solved {passed} of {n} task"), msg("Solved {passed} of {n} tasks"), total,
         {{"passed", tr.number(solved)}});
 }
 
@@ -39,7 +39,7 @@ public:
     {
         for (const auto l : {display_state::open, display_state::unlocking, display_state::locked})
             state_labels_[static_cast<std::size_t>(l)] = text(state_label_of(l));
-        solve_ = text(say("Solve on Stepik"));
+        solve_ = text(msg("Solve on Stepik"));
     }
 
     dashboard_view build() const
@@ -71,20 +71,20 @@ public:
     }
 
 private:
-    std::string card_label(next_action::kind what, const lesson_view& shown) const
+    std::string card_label(next_action::kind type, const lesson_view& lesson) const
     {
-        if (what == next_action::kind::catch_up)
-            return text(say("You have not watched this video yet"));
-        if (what == next_action::kind::unlocking)
-            return text(say("Unlocking video…"));
-        if (shown.state == display_state::open)
-            return shown.action;
-        if (shown.brief.empty())
-            return shown.sentence;
-        if (what == next_action::kind::buy)
-            return shown.brief;
-        const auto solved = solved_tasks_text(tr_, shown.solved, shown.tasks);
-        return shown.date_note.empty() ? solved : solved + ". " + shown.date_note;
+        if (type == next_action::kind::catch_up)
+            return text(msg("You have not watched this video yet"));
+        if (type == next_action::kind::unlocking)
+            return text(msg("Unlocking video…"));
+        if (lesson.state == display_state::open)
+            return lesson.action;
+        if (lesson.short_sentence.empty())
+            return lesson.sentence;
+        if (type == next_action::kind::buy)
+            return lesson.short_sentence;
+        const auto solved = solved_tasks_text(tr_, lesson.solved, lesson.tasks);
+        return lesson.date_note.empty() ? solved : solved + ". " + lesson.date_note;
     }
 
     // The outline opens at the first locked lesson, or else at the card's.
@@ -96,7 +96,7 @@ private:
         for (auto& section : out.modules)
             for (auto& lesson : section.lessons) {
                 if (lesson.lesson_id == out.next.lesson_id)
-                    out.card = next_step_card{lesson, card_label(out.next.what, lesson)};
+                    out.card = next_step_card{lesson, card_label(out.next.type, lesson)};
                 section.expanded |= lesson.lesson_id == here;
                 lesson.expanded = lesson.lesson_id == here && out.next.lesson_id != 0 &&
                                   here != out.next.lesson_id && lesson.task_count.empty();
@@ -109,7 +109,7 @@ private:
         return view_.student.must_connect_for(studied.course.id);
     }
 
-    course_view build_course(const student_course& studied, dashboard_view& whole) const
+    course_view build_course(const student_course& studied, dashboard_view& dashboard) const
     {
         course_view out;
         out.course_id = studied.course.id;
@@ -129,7 +129,7 @@ private:
                 out.check = sync_wait_text(waits->second);
             else if (!teaches && !must_connect(studied))
                 out.check = sync_result_text(studied);
-            whole.in_progress = whole.in_progress || waits != view_.estimates.end();
+            dashboard.in_progress = dashboard.in_progress || waits != view_.estimates.end();
         }
 
         next_action_chooser chooser(studied, view_.now);
@@ -143,7 +143,7 @@ private:
             section.progress.add(lesson);
             out.progress.add(lesson);
             section.lessons.back().number = about.is_removed ? 0 : static_cast<int>(out.progress.lessons);
-            whole.in_progress = whole.in_progress || lesson.seen == display_state::unlocking;
+            dashboard.in_progress = dashboard.in_progress || lesson.state == display_state::unlocking;
         });
         add_card(chooser, out);
         for (auto& m : out.modules) {
@@ -169,7 +169,7 @@ private:
         if (!is_linked && link_stepik_.empty())
             return;
         out.stepik_benefit = stepik_benefit_text(tr_, studied);
-        out.stepik_action = text(is_linked ? say("Enroll on Stepik") : say("Connect Stepik"));
+        out.stepik_action = text(is_linked ? msg("Enroll on Stepik") : msg("Connect Stepik"));
         out.stepik_link = is_linked ? stepik_course_link(studied.course.id)
                                     : std::string(must_connect(studied) ? connect_stepik_path : link_stepik_);
     }
@@ -189,56 +189,57 @@ private:
     {
         const auto& trail = lesson.trail;
         auto explanation = explain_access(
-            tr_, trail, lesson.at, [this](base::time_point day) { return tr_.format_day(day); },
+            tr_, trail, lesson.stage, [this](base::time_point day) { return tr_.format_day(day); },
             link_stepik_);
         lesson_view out;
         out.course_id = trail.course.id;
         out.lesson_id = trail.lesson.id;
         out.title = trail.lesson.name();
         out.path = lesson_path(trail);
-        out.state = lesson.seen;
-        out.icon = icon_of(lesson.at);
-        out.state_label = lesson.at == stage::no_video || lesson.at == stage::video_unavailable
-                              ? text(state_label_of(lesson.at))
-                              : state_labels_[static_cast<std::size_t>(lesson.seen)];
+        out.state = lesson.state;
+        out.icon = icon_of(lesson.stage);
+        out.state_label = lesson.stage == stage::no_video || lesson.stage == stage::video_unavailable
+                              ? text(state_label_of(lesson.stage))
+                              : state_labels_[static_cast<std::size_t>(lesson.state)];
         out.sentence = std::move(explanation.sentence);
-        out.video = make_video_view(trail, lesson.seen == display_state::open);
+        out.video = make_video_view(trail, lesson.state == display_state::open);
         out.solved = trail.progress ? trail.progress->steps_passed : 0;
         out.tasks = task_count_of(trail);
         out.is_done = trail.progress && trail.progress->passed;
-        out.has_extra_message = lesson.seen == display_state::open && has_extra_message(trail);
-        if (lesson.seen == display_state::open)
-            out.action = is_just_earned(trail) ? text(say("Just unlocked")) : "";
-        else if (!lesson.follows) {
+        out.has_extra_message = lesson.state == display_state::open && has_extra_message(trail);
+        if (lesson.state == display_state::open)
+            out.action = is_just_earned(trail) ? text(msg("Just unlocked")) : "";
+        else if (!lesson.unlocks_with_previous) {
             out.action = std::move(explanation.action);
             out.link = std::move(explanation.link).value_or("");
             out.to_author = explanation.to_author;
         }
-        if (lesson.at == stage::steps_missing) {
+        if (lesson.stage == stage::steps_missing) {
             if (!next_task_of(trail).has_caveat())
-                out.brief = text(say("Solve all tasks to unlock the video: {passed} of {total} so far."),
-                    {{"passed", tr_.number(out.solved)}, {"total", tr_.number(out.tasks)}});
+                out.short_sentence =
+                    text(msg("Solve all tasks to unlock the video: {passed} of {total} so far."),
+                        {{"passed", tr_.number(out.solved)}, {"total", tr_.number(out.tasks)}});
             out.button = solve_;
-            out.task_count = plural(say("{passed} of {n} task"), say("{passed} of {n} tasks"), out.tasks,
+            out.task_count = plural(msg("{passed} of {n} task"), msg("{passed} of {n} tasks"), out.tasks,
                 {{"passed", tr_.number(out.solved)}});
         }
-        if (out.to_author && trail.course.contact.empty() && lesson.at != stage::no_code)
-            out.button = text(say("Contact the author"));
-        if (lesson.at == stage::purchase_required && !needs_renewal(trail, lesson.at))
-            out.brief = text(say("Buy to unlock the video."));
-        if (trail.current_verdict.not_before && !trail.course.archived_at)
+        if (out.to_author && trail.course.contact.empty() && lesson.stage != stage::no_code)
+            out.button = text(msg("Contact the author"));
+        if (lesson.stage == stage::purchase_required && !needs_renewal(trail, lesson.stage))
+            out.short_sentence = text(msg("Buy to unlock the video."));
+        if (trail.verdict.not_before && !trail.course.archived_at)
             add_unlock_date(trail, out);
         return out;
     }
 
     void add_unlock_date(const access_trail& trail, lesson_view& out) const
     {
-        out.not_before = trail.current_verdict.not_before;
+        out.not_before = trail.verdict.not_before;
         if (!trail.media.empty())
-            out.unlock_day = text(say("from {date}"), {{"date", tr_.format_day(*out.not_before)}});
+            out.unlock_day = text(msg("from {date}"), {{"date", tr_.format_day(*out.not_before)}});
         out.date_note = unlock_date_note(tr_, trail);
-        if (!out.brief.empty() && !out.date_note.empty())
-            out.brief += " " + out.date_note;
+        if (!out.short_sentence.empty() && !out.date_note.empty())
+            out.short_sentence += " " + out.date_note;
     }
 
     // If several of the student's courses contain the lesson, the path also names the course.
@@ -256,9 +257,9 @@ private:
     std::string last_sync_text(const student_course& studied) const
     {
         if (studied.course.archived_at)
-            return text(say("This course is archived, so your progress is no longer synced."));
+            return text(msg("This course is archived, so your progress is no longer synced."));
         if (studied.course.state == course_state::paused)
-            return text(say("The author has paused this course. Your progress will sync when it resumes."));
+            return text(msg("The author has paused this course. Your progress will sync when it resumes."));
         if (!view_.student.stepik_user_id || (!studied.enrollment && must_connect(studied)))
             return {};
         if (studied.enrollment && studied.enrollment->is_teacher)
@@ -266,22 +267,22 @@ private:
         if (!studied.enrollment || studied.enrollment->left_at)
             return !studied.entitlements.empty() || view_.student.is_unchecked(studied.course.id)
                        ? std::string()
-                       : text(say("You are not enrolled in this course on Stepik."));
+                       : text(msg("You are not enrolled in this course on Stepik."));
         if (!studied.enrollment->last_read_at)
-            return text(say("Your progress has not synced from Stepik yet."));
-        const auto when = tr_.time_ago(*studied.enrollment->last_read_at);
+            return text(msg("Your progress has not synced from Stepik yet."));
+        const auto time_ago = tr_.time_ago(*studied.enrollment->last_read_at);
         return studied.reading && studied.reading->ok
-                   ? text(say("Progress synced {when}."), {{"when", when}})
-                   : text(say("Stepik is currently unavailable. Your progress was last synced {when}."),
-                         {{"when", when}});
+                   ? text(msg("Progress synced {when}."), {{"when", time_ago}})
+                   : text(msg("Stepik is currently unavailable. Your progress was last synced {when}."),
+                         {{"when", time_ago}});
     }
 
     std::string sync_wait_text(const sync_estimate& estimate) const
     {
         return estimate.seconds
-                   ? plural(say("Refreshing your progress. About {n} second left."),
-                         say("Refreshing your progress. About {n} seconds left."), *estimate.seconds)
-                   : text(say("Your progress will sync as soon as Stepik is available again."));
+                   ? plural(msg("Refreshing your progress. About {n} second left."),
+                         msg("Refreshing your progress. About {n} seconds left."), *estimate.seconds)
+                   : text(msg("Your progress will sync as soon as Stepik is available again."));
     }
 
     std::string sync_result_text(const student_course& studied) const
@@ -291,24 +292,24 @@ private:
         const auto& outcome = studied.last_check->state.outcome.value_or("");
         if (outcome == "checked")
             return text(
-                say("Checked {when}."), {{"when", tr_.time_ago(*studied.last_check->state.finished_at)}});
+                msg("Checked {when}."), {{"when", tr_.time_ago(*studied.last_check->state.finished_at)}});
         if (outcome == "cooldown")
-            return text(say("Your progress was just refreshed. Try again in a moment."));
+            return text(msg("Your progress was just refreshed. Try again in a moment."));
         if (outcome == "not_enrolled")
-            return text(say("You are not enrolled in this course on Stepik."));
+            return text(msg("You are not enrolled in this course on Stepik."));
         if (studied.enrollment && studied.enrollment->last_read_at > studied.last_check->state.finished_at)
             return {}; // polling has made up for it
-        return text(say("Stepik did not respond. Try again in a minute."));
+        return text(msg("Stepik did not respond. Try again in a minute."));
     }
 
     std::string text(std::string_view msgid, const texts::values& args = {}) const
     {
         return tr_.text(msgid, args);
     }
-    std::string plural(
-        std::string_view one, std::string_view many, std::int64_t count, const texts::values& args = {}) const
+    std::string plural(std::string_view singular, std::string_view many, std::int64_t count,
+        const texts::values& args = {}) const
     {
-        return tr_.plural(one, many, count, args);
+        return tr_.plural(singular, many, count, args);
     }
 
     const texts::localizer& tr_;
@@ -326,7 +327,7 @@ std::optional<expired_access_view> make_expired_access_view(
     if (studied.closure) {
         auto why = explain_closure(tr, studied.course, *studied.closure);
         if (studied.course.contact.empty())
-            why.action = tr.text(say("Contact the author"));
+            why.action = tr.text(msg("Contact the author"));
         return expired_access_view{std::move(why.sentence), std::move(why.action), why.link.value_or("")};
     }
     const auto expired = find_expired_access(studied, tr.now());

@@ -8,7 +8,7 @@
 namespace coursegate::courses {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 course_action main_action_of(const course_view& course)
 {
@@ -51,8 +51,8 @@ void arrange_home(const texts::localizer& tr, std::vector<library_item> items, d
     // A person who came for a ticket or a channel may never have heard of Stepik.
     if (home.courses.empty() && !items.empty()) {
         home.may_miss_courses = home.link == connect_stepik_path;
-        home.sentence = tr.text(say("Everything you own is in your library."));
-        home.action = tr.text(say("Open library"));
+        home.sentence = tr.text(msg("Everything you own is in your library."));
+        home.action = tr.text(msg("Open library"));
         home.link = "/library";
     }
     for (auto& c : home.courses)

@@ -5,22 +5,22 @@
 namespace coursegate::courses {
 namespace {
 
-ruling rule_met(reason basis, std::vector<unlock> holders)
+rule_result rule_met(reason basis, std::vector<unlock> holders)
 {
     return {.unlocks = true, .reason = basis, .unlocks_next = true, .holders = std::move(holders)};
 }
 
-ruling met_on_stepik(reason basis, const student_status& student)
+rule_result met_on_stepik(reason basis, const student_status& student)
 {
     return rule_met(basis, {{.stepik_user_id = student.stepik_user_id}});
 }
 
-ruling scheduled_for(base::time_point date)
+rule_result scheduled_for(base::time_point date)
 {
     return {.reason = reason::scheduled, .opens_at = date, .not_before = date};
 }
 
-ruling apply_on_pass(const lesson_context& context)
+rule_result apply_on_pass(const lesson_context& context)
 {
     if (context.facts.passed)
         return met_on_stepik(reason::passed, context.student);
@@ -29,16 +29,16 @@ ruling apply_on_pass(const lesson_context& context)
     return {.reason = context.lesson.has_tasks ? reason::not_passed : reason::cannot_be_passed};
 }
 
-ruling apply_on_enrollment(const student_status& student)
+rule_result apply_on_enrollment(const student_status& student)
 {
     return student.joined_at ? met_on_stepik(reason::enrolled, student)
-                             : ruling{.reason = reason::not_enrolled};
+                             : rule_result{.reason = reason::not_enrolled};
 }
 
-ruling apply_with_previous(const lesson_context& context, const ruling* previous)
+rule_result apply_with_previous(const lesson_context& context, const rule_result* previous)
 {
     const auto& [course, lesson, student, facts, now] = context;
-    if (lesson.passes_too && facts.passed)
+    if (lesson.pass_also_unlocks && facts.passed)
         return met_on_stepik(reason::passed, student);
     if (is_after(lesson.begins_at, now) && (previous != nullptr || student.joined_at))
         return {.reason = reason::module_not_open, .opens_at = lesson.begins_at};
@@ -53,18 +53,18 @@ ruling apply_with_previous(const lesson_context& context, const ruling* previous
         .not_before = previous->not_before};
 }
 
-ruling apply_after_days(const lesson_context& context)
+rule_result apply_after_days(const lesson_context& context)
 {
     if (!context.student.joined_at)
         return {.reason = reason::not_enrolled};
     const auto day = add_days(*context.student.joined_at, context.lesson.days);
-    return day > context.now ? ruling{.reason = reason::too_early, .opens_at = day}
+    return day > context.now ? rule_result{.reason = reason::too_early, .opens_at = day}
                              : met_on_stepik(reason::days_passed, context.student);
 }
 
 // Stepik keeps no progress for an account that is not linked, or for a teacher. Their lessons unlock only by a rule
 // that needs none, or by a pass from before they taught.
-std::optional<reason> why_without_progress(const lesson_context& context, const ruling* previous)
+std::optional<reason> why_without_progress(const lesson_context& context, const rule_result* previous)
 {
     const auto& [course, lesson, student, facts, now] = context;
     const bool follows_previous =
@@ -73,12 +73,12 @@ std::optional<reason> why_without_progress(const lesson_context& context, const 
         return std::nullopt;
     if (student.has_account && !student.stepik_user_id)
         return reason::no_stepik_account;
-    if (student.teaches && !(facts.passed && (lesson.rule == rule_kind::on_pass || lesson.passes_too)))
+    if (student.teaches && !(facts.passed && (lesson.rule == rule_kind::on_pass || lesson.pass_also_unlocks)))
         return reason::teaches;
     return std::nullopt;
 }
 
-ruling apply_rule(const lesson_context& context, const ruling* previous)
+rule_result apply_rule(const lesson_context& context, const rule_result* previous)
 {
     if (context.lesson.is_removed)
         return {.reason = reason::not_in_course};
@@ -113,7 +113,7 @@ bool is_temporary_denial(reason denial)
 
 } // namespace
 
-ruling apply_rule_and_date(const lesson_context& context, const ruling* previous)
+rule_result apply_rule_and_date(const lesson_context& context, const rule_result* previous)
 {
     const auto rule = apply_rule(context, previous);
     const auto& date = context.lesson.not_before;

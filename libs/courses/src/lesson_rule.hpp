@@ -16,7 +16,7 @@ struct lesson_context
 };
 
 // What unlocks a lesson, or why nothing does.
-struct ruling
+struct rule_result
 {
     bool unlocks = false;
     courses::reason reason = courses::reason::not_passed;
@@ -36,6 +36,6 @@ inline bool is_after(std::optional<base::time_point> date, std::optional<base::t
 }
 
 // `previous` is the ruling of the lesson before this one, and null for the first.
-ruling apply_rule_and_date(const lesson_context& context, const ruling* previous);
+rule_result apply_rule_and_date(const lesson_context& context, const rule_result* previous);
 
 } // namespace coursegate::courses

@@ -7,7 +7,7 @@
 namespace coursegate::courses {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Long enough for tonight's ticket to come first from the morning on.
 constexpr std::chrono::hours urgent_before_venue{12};
@@ -35,36 +35,36 @@ struct item_kind
 
 // In the order of the home page.
 constexpr item_kind item_kinds[] = {
-    {"failed_renewal", "deadlines", say("Renewal failed"), shown_time::payment_deadline, say("Pay")},
-    {"reserved_seat", "deadlines", say("Seat reserved"), shown_time::reservation_deadline,
-        say("Complete your order")},
-    {"live", "events", say("On air"), shown_time::none, say("Watch")},
-    {"exam", "certificates", say("Exam"), shown_time::none, say("Take exam")},
-    {"homework_review", "homework", say("Homework reviewed"), shown_time::date, say("Read feedback")},
-    {"channel_invite", "channels", say("Telegram channel"), shown_time::expiry, say("Join channel")},
-    {"ticket", "events", say("Ticket"), shown_time::start, say("Show ticket")},
-    {"event", "events", say("Event"), shown_time::start, say("View event")},
-    {"recording", "recordings", say("Recording"), shown_time::expiry, say("Watch")},
-    {"season_pass", "events", say("Season pass"), shown_time::expiry},
-    {"channel", "channels", say("Telegram channel"), shown_time::expiry},
-    {"homework_package", "homework", say("Homework review"), shown_time::expiry},
-    {"certificate_pending", "certificates", say("Get certificate")},
-    {"certificate", "certificates", say("Certificate"), shown_time::date},
-    {"course_completed", "achievements", say("Course completed"), shown_time::date},
-    {"module_completed", "achievements", say("Module completed"), shown_time::date},
-    {"first_lesson", "achievements", say("First lesson completed"), shown_time::date},
-    {"tickets", "more", say("My tickets")},
-    {"streams", "more", say("Streams and recordings")},
-    {"submissions", "more", say("Homework")},
-    {"certificates", "more", say("Certificates")},
-    {"leaderboard", "more", say("Leaderboard")},
-    {"purchases", "more", say("Purchases")},
+    {"failed_renewal", "deadlines", msg("Renewal failed"), shown_time::payment_deadline, msg("Pay")},
+    {"reserved_seat", "deadlines", msg("Seat reserved"), shown_time::reservation_deadline,
+        msg("Complete your order")},
+    {"live", "events", msg("On air"), shown_time::none, msg("Watch")},
+    {"exam", "certificates", msg("Exam"), shown_time::none, msg("Take exam")},
+    {"homework_review", "homework", msg("Homework reviewed"), shown_time::date, msg("Read feedback")},
+    {"channel_invite", "channels", msg("Telegram channel"), shown_time::expiry, msg("Join channel")},
+    {"ticket", "events", msg("Ticket"), shown_time::start, msg("Show ticket")},
+    {"event", "events", msg("Event"), shown_time::start, msg("View event")},
+    {"recording", "recordings", msg("Recording"), shown_time::expiry, msg("Watch")},
+    {"season_pass", "events", msg("Season pass"), shown_time::expiry},
+    {"channel", "channels", msg("Telegram channel"), shown_time::expiry},
+    {"homework_package", "homework", msg("Homework review"), shown_time::expiry},
+    {"certificate_pending", "certificates", msg("Get certificate")},
+    {"certificate", "certificates", msg("Certificate"), shown_time::date},
+    {"course_completed", "achievements", msg("Course completed"), shown_time::date},
+    {"module_completed", "achievements", msg("Module completed"), shown_time::date},
+    {"first_lesson", "achievements", msg("First lesson completed"), shown_time::date},
+    {"tickets", "more", msg("My tickets")},
+    {"streams", "more", msg("Streams and recordings")},
+    {"submissions", "more", msg("Homework")},
+    {"certificates", "more", msg("Certificates")},
+    {"leaderboard", "more", msg("Leaderboard")},
+    {"purchases", "more", msg("Purchases")},
 };
 
 constexpr std::pair<std::string_view, std::string_view> section_titles[] = {
-    {"deadlines", say("Needs attention")}, {"events", say("Events")}, {"recordings", say("Recordings")},
-    {"channels", say("Channels")}, {"homework", say("Homework")}, {"certificates", say("Certificates")},
-    {"achievements", say("Achievements")}, {"more", say("More")}};
+    {"deadlines", msg("Needs attention")}, {"events", msg("Events")}, {"recordings", msg("Recordings")},
+    {"channels", msg("Channels")}, {"homework", msg("Homework")}, {"certificates", msg("Certificates")},
+    {"achievements", msg("Achievements")}, {"more", msg("More")}};
 
 const item_kind* kind_of(const library_item& item)
 {
@@ -102,14 +102,14 @@ std::string item_time_text(const texts::localizer& tr, const library_item& item)
 {
     const auto shown = kind_of(item)->time;
     if (const auto deadline = deadline_of(item))
-        return tr.text(shown == shown_time::payment_deadline ? say("Payment is due by {by}.")
-                                                             : say("Your seat is reserved until {by}."),
+        return tr.text(shown == shown_time::payment_deadline ? msg("Payment is due by {by}.")
+                                                             : msg("Your seat is reserved until {by}."),
             {{"by", tr.format_event_time(*deadline)}});
     if (shown == shown_time::start && item.since)
         return tr.format_event_time(*item.since, {item.time_zone, item.is_at_venue});
     if (shown == shown_time::expiry && item.until)
         return tr.text(
-            say("Access ends: {when}"), {{"when", tr.format_expiry(*item.until, {item.time_zone})}});
+            msg("Access ends: {when}"), {{"when", tr.format_expiry(*item.until, {item.time_zone})}});
     return shown == shown_time::date && item.since ? tr.format_day(*item.since) : "";
 }
 

@@ -15,19 +15,19 @@ constexpr std::chrono::days new_video_period{1};
 constexpr std::chrono::days deadline_period{7};
 constexpr std::chrono::days expired_access_period{14};
 
-next_action action_for(const visible_lesson& lesson, action_kind what, base::time_point active_at = {})
+next_action action_for(const visible_lesson& lesson, action_kind type, base::time_point active_at = {})
 {
     return {
-        what, lesson.trail.course.id, lesson.trail.lesson.id, lesson.trail.course.access_until, active_at};
+        type, lesson.trail.course.id, lesson.trail.lesson.id, lesson.trail.course.access_until, active_at};
 }
 
 action_kind action_for_locked(const visible_lesson& lesson)
 {
-    switch (lesson.at) {
+    switch (lesson.stage) {
     case stage::steps_missing:
         return action_kind::solve;
     case stage::waits_for_previous:
-        if (needs_renewal(lesson.trail, lesson.at))
+        if (needs_renewal(lesson.trail, lesson.stage))
             return action_kind::none;
         return lesson.trail.is_previous_blocked ? action_kind::none : action_kind::solve;
     case stage::no_stepik_account:
@@ -47,9 +47,9 @@ action_kind action_for_locked(const visible_lesson& lesson)
 bool is_seconds_away(const visible_lesson& lesson)
 {
     const auto& provider = lesson.trail.provider;
-    return lesson.at == stage::requested ||
-           (lesson.at == stage::being_decided && (!provider || provider->ok)) ||
-           (lesson.at == stage::pending && (!provider || (provider->ok && !provider->is_paused)));
+    return lesson.stage == stage::requested ||
+           (lesson.stage == stage::being_decided && (!provider || provider->ok)) ||
+           (lesson.stage == stage::pending && (!provider || (provider->ok && !provider->is_paused)));
 }
 
 // Bought lessons all unlock at once, so the student starts with the first of them.
@@ -60,7 +60,7 @@ bool is_unlocked_in_advance(const access_trail& trail)
 
 bool is_set(const next_action& action)
 {
-    return action.what != action_kind::none;
+    return action.type != action_kind::none;
 }
 
 } // namespace
@@ -70,7 +70,7 @@ bool comes_before(const next_action& left, const next_action& right)
     const auto rank = [](const next_action& action) {
         return std::tuple(action.is_studying(), is_set(action),
             -action.deadline.value_or(base::time_point::max()).time_since_epoch(), action.active_at,
-            action.what);
+            action.type);
     };
     return rank(left) > rank(right);
 }
@@ -84,41 +84,42 @@ next_action_chooser::next_action_chooser(const student_course& course, base::tim
 
 void next_action_chooser::add(const visible_lesson& lesson)
 {
-    if (lesson.seen == display_state::open)
+    if (lesson.state == display_state::open)
         add_video(lesson);
-    else if (lesson.seen == display_state::unlocking) {
-        const auto what = is_seconds_away(lesson) ? action_kind::unlocking : action_kind::wait;
+    else if (lesson.state == display_state::unlocking) {
+        const auto type = is_seconds_away(lesson) ? action_kind::unlocking : action_kind::wait;
         // An earlier new video stays ahead, as it will when this one is ready.
         const bool has_something_to_watch =
             is_set(new_video_) || (is_set(unwatched_) && is_unlocked_in_advance(lesson.trail));
-        if (!lesson.follows && !has_something_to_watch && what > coming_.what)
-            coming_ = action_for(lesson, what);
+        if (!lesson.unlocks_with_previous && !has_something_to_watch && type > coming_.type)
+            coming_ = action_for(lesson, type);
     }
-    else if (lesson.at == stage::scheduled) {
-        if (const auto date = *lesson.trail.current_verdict.not_before; date < scheduled_for_) {
+    else if (lesson.stage == stage::scheduled) {
+        if (const auto date = *lesson.trail.verdict.not_before; date < scheduled_for_) {
             scheduled_ = action_for(lesson, action_kind::scheduled);
             scheduled_for_ = date;
         }
     }
-    else if (lesson.at == stage::purchase_required) {
+    else if (lesson.stage == stage::purchase_required) {
         if (!is_set(for_sale_))
             for_sale_ = action_for(lesson, action_kind::buy);
     }
-    else if (is_blocked_by_tasks(lesson.at)) {
-        const bool has_work = lesson.at == stage::waiting_for_review || lesson.at == stage::no_attempts_left;
+    else if (is_blocked_by_tasks(lesson.stage)) {
+        const bool has_work =
+            lesson.stage == stage::waiting_for_review || lesson.stage == stage::no_attempts_left;
         if (has_work && blocked_work_id_ == 0 && !is_set(locked_))
             blocked_work_id_ = lesson.trail.lesson.id;
         // A lesson that has closed for good must not hide one that the student still waits for.
-        if (!is_set(blocked_) || (is_blocked_for_good_ && lesson.at != stage::tasks_closed)) {
+        if (!is_set(blocked_) || (is_blocked_permanently_ && lesson.stage != stage::tasks_closed)) {
             blocked_ = action_for(lesson, action_kind::wait);
-            is_blocked_for_good_ = lesson.at == stage::tasks_closed;
+            is_blocked_permanently_ = lesson.stage == stage::tasks_closed;
         }
     }
-    else if (const auto what = action_for_locked(lesson); what != action_kind::none && !is_set(locked_)) {
-        locked_ = action_for(lesson, what);
+    else if (const auto type = action_for_locked(lesson); type != action_kind::none && !is_set(locked_)) {
+        locked_ = action_for(lesson, type);
         has_begun_tasks_ =
-            what == action_kind::solve && lesson.trail.progress && lesson.trail.progress->steps_passed > 0;
-        must_reconnect_ = lesson.at == stage::not_connected && lesson.trail.enrollment;
+            type == action_kind::solve && lesson.trail.progress && lesson.trail.progress->steps_passed > 0;
+        must_reconnect_ = lesson.stage == stage::not_connected && lesson.trail.enrollment;
     }
 }
 
@@ -160,10 +161,10 @@ next_action next_action_chooser::result() const
     const next_action renewal{action_kind::renew};
     // The first that applies. A student who has begun the next lesson is done with the last video.
     const std::pair<const next_action&, bool> candidates[] = {
-        {coming_, coming_.what == action_kind::unlocking},
+        {coming_, coming_.type == action_kind::unlocking},
         {locked_, must_reconnect_ || has_begun_tasks_},
         {current_video(), true},
-        {locked_, locked_.what == action_kind::solve},
+        {locked_, locked_.type == action_kind::solve},
         {coming_, true},
         {unwatched_, true},
         {renewal, expired && !expired->offer_path.empty()},
@@ -177,7 +178,7 @@ next_action next_action_chooser::result() const
         if (applies && !is_set(out))
             out = candidate;
     out.course_id = course_.course.id;
-    out.active_at = out.what == action_kind::unlocking ? now_ : active_at_;
+    out.active_at = out.type == action_kind::unlocking ? now_ : active_at_;
     if (out.deadline > now_ + deadline_period)
         out.deadline.reset();
     return out;
@@ -236,11 +237,11 @@ std::optional<expired_access> find_expired_access(const student_course& course, 
     return out;
 }
 
-bool needs_renewal(const access_trail& trail, stage at)
+bool needs_renewal(const access_trail& trail, stage current_stage)
 {
     if (!trail.expired || trail.expired->offer_path.empty())
         return false;
-    switch (at) {
+    switch (current_stage) {
     case stage::purchase_required:
     case stage::no_stepik_account:
     case stage::not_enrolled:
@@ -253,7 +254,7 @@ bool needs_renewal(const access_trail& trail, stage at)
         return !trail.enrollment;
     case stage::waits_for_author:
     case stage::cannot_be_passed:
-        return trail.current_verdict.has_lost_access;
+        return trail.verdict.has_lost_access;
     default:
         return false;
     }

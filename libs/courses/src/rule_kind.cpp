@@ -25,17 +25,17 @@ rule_properties properties_of(rule_kind rule)
 {
     switch (rule) {
     case rule_kind::on_pass:
-        return {.label = texts::say("when the lesson is passed")};
+        return {.label = texts::msg("when the lesson is passed")};
     case rule_kind::always:
-        return {.label = texts::say("for everyone with an account"), .is_admin_only = true};
+        return {.label = texts::msg("for everyone with an account"), .is_admin_only = true};
     case rule_kind::on_enrollment:
-        return {.label = texts::say("for all enrolled students")};
+        return {.label = texts::msg("for all enrolled students")};
     case rule_kind::with_previous:
-        return {.label = texts::say("with the previous lesson")};
+        return {.label = texts::msg("with the previous lesson")};
     case rule_kind::after_days:
-        return {.label = texts::say("a set number of days after enrollment"), .needs_days = true};
+        return {.label = texts::msg("a set number of days after enrollment"), .needs_days = true};
     case rule_kind::manual:
-        return {.label = texts::say("manually only")};
+        return {.label = texts::msg("manually only")};
     }
     throw std::logic_error("unknown access rule");
 }

@@ -7,15 +7,15 @@
 namespace coursegate::courses {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string_view staff_sentence_for_queue(const access_trail& trail)
 {
     if (trail.provider && trail.provider->is_paused)
-        return say("The video is waiting, because Boomstream updates are paused.");
+        return msg("The video is waiting, because Boomstream updates are paused.");
     if (trail.provider && !trail.provider->ok)
-        return say("The video is waiting for a connection to Boomstream.");
-    return say("The video for “{lesson}” is queued and will unlock soon.");
+        return msg("The video is waiting for a connection to Boomstream.");
+    return msg("The video for “{lesson}” is queued and will unlock soon.");
 }
 
 // Empty where the student's sentence addresses nobody, and so suits staff too.
@@ -24,47 +24,47 @@ std::string_view staff_sentence_for_stage(stage current_stage, const access_trai
     switch (current_stage) {
     case stage::open:
         return std::ranges::any_of(trail.grants, &trail_grant::has_no_devices)
-                   ? say("The video is unlocked, but the student has reached the device limit.")
+                   ? msg("The video is unlocked, but the student has reached the device limit.")
                    : std::string_view();
     case stage::course_closed:
-        return say("The course is closed for this student.");
+        return msg("The course is closed for this student.");
     case stage::no_account:
-        return say("The student is on Stepik, but has no account on this site.");
+        return msg("The student is on Stepik, but has no account on this site.");
     case stage::no_stepik_account:
     case stage::not_connected:
-        return say("The student has not connected Stepik, so we cannot see which lessons they have passed.");
+        return msg("The student has not connected Stepik, so we cannot see which lessons they have passed.");
     case stage::no_code:
-        return say("The student has no Boomstream code yet.");
+        return msg("The student has no Boomstream code yet.");
     case stage::not_enrolled:
-        return say("The student is not enrolled in the course on Stepik.");
+        return msg("The student is not enrolled in the course on Stepik.");
     case stage::not_checked:
-        return say("The student’s progress on Stepik has not been checked yet.");
+        return msg("The student’s progress on Stepik has not been checked yet.");
     case stage::left_course:
-        return say("The student has left the course on Stepik, so no new videos will unlock.");
+        return msg("The student has left the course on Stepik, so no new videos will unlock.");
     case stage::teaches:
-        return say("This person teaches the course, so Stepik does not track their progress.");
+        return msg("This person teaches the course, so Stepik does not track their progress.");
     case stage::stepik_unreadable:
-        return say("Progress cannot be synced from Stepik, so newly passed lessons do not unlock videos.");
+        return msg("Progress cannot be synced from Stepik, so newly passed lessons do not unlock videos.");
     case stage::purchase_required:
-        return say("The video requires a purchase.");
+        return msg("The video requires a purchase.");
     case stage::steps_missing:
-        return say("The video unlocks when the student solves all tasks in “{lesson}”.");
+        return msg("The video unlocks when the student solves all tasks in “{lesson}”.");
     case stage::waiting_for_review:
-        return say(
+        return msg(
             "The student’s work is waiting for review on Stepik. The video unlocks when it is accepted.");
     case stage::no_attempts_left:
-        return say(
+        return msg(
             "The student has no attempts left for a task, so the video can only be unlocked manually.");
     case stage::scheduled:
-        return trail.course.has_ended(trail.current_verdict.not_before.value_or(trail.now))
-                   ? say("The student’s access ends before the unlock date of this video.")
+        return trail.course.has_ended(trail.verdict.not_before.value_or(trail.now))
+                   ? msg("The student’s access ends before the unlock date of this video.")
                    : std::string_view();
     case stage::waits_for_previous:
-        return say("The video for “{lesson}” unlocks together with “{previous}”.");
+        return msg("The video for “{lesson}” unlocks together with “{previous}”.");
     case stage::waits_for_author:
-        return say("The author unlocks the video for “{lesson}” manually.");
+        return msg("The author unlocks the video for “{lesson}” manually.");
     case stage::cannot_be_passed:
-        return say("“{lesson}” has no tasks, so only the author can unlock its video.");
+        return msg("“{lesson}” has no tasks, so only the author can unlock its video.");
     case stage::pending:
     case stage::being_decided:
         return staff_sentence_for_queue(trail);
@@ -96,9 +96,9 @@ bool is_generated_reason(const std::string& reason)
 std::string explain_access_to_staff(const texts::localizer& tr, access_trail trail, stage current_stage)
 {
     std::string out;
-    if (!trail.closure && trail.current_verdict.has_lost_access)
-        out = tr.text(say("The student’s access has ended.")) + " ";
-    trail.current_verdict.has_lost_access = false; // else explain_access() says so again, to the student
+    if (!trail.closure && trail.verdict.has_lost_access)
+        out = tr.text(msg("The student’s access has ended.")) + " ";
+    trail.verdict.has_lost_access = false; // else explain_access() says so again, to the student
     const auto sentence = staff_sentence_for_stage(current_stage, trail);
     if (sentence.empty())
         return out + explain_access(tr, trail, current_stage, [&](base::time_point day) {
@@ -122,7 +122,7 @@ std::string describe_access_change(
 {
     if (is_generated_reason(reason) && by.find('@') == by.npos)
         return describe_stored_reason(tr, reason);
-    return tr.text(is_unlocked ? say("Unlocked by {who}: {why}") : say("Locked by {who}: {why}"),
+    return tr.text(is_unlocked ? msg("Unlocked by {who}: {why}") : msg("Locked by {who}: {why}"),
         {{"who", by}, {"why", describe_stored_reason(tr, reason)}});
 }
 

@@ -13,7 +13,7 @@
 namespace coursegate::courses {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 display_state display_state_of(stage current_stage)
 {
@@ -30,17 +30,17 @@ display_state display_state_of(stage current_stage)
     }
 }
 
-student_snapshot make_snapshot(const base::uuid& user_id, student_facts known)
+student_snapshot make_snapshot(const base::uuid& user_id, student_facts facts)
 {
     student_snapshot out;
     out.now = base::now();
     out.student.user_id = user_id;
-    out.student.stepik_user_id = known.stepik_user_id;
-    out.student.has_code = known.has_code;
-    out.student.courses_to_connect = std::move(known.courses_to_connect);
-    out.student.unchecked_courses = std::move(known.unchecked_courses);
-    out.courses = std::move(known.courses);
-    out.home_items = std::move(known.home_items);
+    out.student.stepik_user_id = facts.stepik_user_id;
+    out.student.has_code = facts.has_code;
+    out.student.courses_to_connect = std::move(facts.courses_to_connect);
+    out.student.unchecked_courses = std::move(facts.unchecked_courses);
+    out.courses = std::move(facts.courses);
+    out.home_items = std::move(facts.home_items);
     return out;
 }
 
@@ -62,7 +62,7 @@ access_trail make_base_trail(const student_snapshot& snapshot, const student_cou
 
 void apply_verdict(access_trail& trail, const student_course& studied, const verdict& decision)
 {
-    trail.current_verdict = decision;
+    trail.verdict = decision;
     trail.course.access_until = decision.ends_at;
     trail.entitlement.reset();
     if (decision.entitlement)
@@ -84,7 +84,7 @@ std::optional<trail_decision> manual_decision_of(const student_course& studied, 
 // By the verdict, not the stage, because a lesson without a video holds the next one back too.
 bool is_blocked(const access_trail& trail)
 {
-    const auto why = trail.current_verdict.reason;
+    const auto why = trail.verdict.reason;
     return why == reason::module_not_open || why == reason::cannot_be_passed ||
            (why == reason::previous_not_open && trail.is_previous_blocked) ||
            (why == reason::not_passed && next_task_of(trail).state != task_state::unsolved);
@@ -113,17 +113,17 @@ student_snapshot read_student_snapshot(db::transaction& tx, const base::uuid& us
 async::task<student_snapshot> load_student_snapshot(
     db::pool& db, const base::uuid& user_id, bool with_home_items)
 {
-    auto seen = co_await db.read_once(
+    auto loaded = co_await db.read_once(
         [&](db::transaction& tx) { return load_student_facts(tx, user_id, true, with_home_items); });
-    if (seen)
-        co_return make_snapshot(user_id, std::move(*seen));
+    if (loaded)
+        co_return make_snapshot(user_id, std::move(*loaded));
     co_return co_await load_from_one_snapshot(db, user_id, with_home_items);
 }
 
 struct snapshot_loader::pending_load
 {
     base::uuid user_id{};
-    std::optional<student_facts> seen{};
+    std::optional<student_facts> loaded_facts{};
 };
 
 snapshot_loader::snapshot_loader(
@@ -132,15 +132,15 @@ snapshot_loader::snapshot_loader(
       batcher_(std::move(ex), batch_size,
           [this](std::vector<std::shared_ptr<pending_load>> all) -> async::task<void> {
               std::vector<base::uuid> ids;
-              for (const auto& one : all)
-                  ids.push_back(one->user_id);
-              auto seen = co_await db_.read_once(
+              for (const auto& load : all)
+                  ids.push_back(load->user_id);
+              auto loaded = co_await db_.read_once(
                   [&](db::transaction& tx) { return load_facts_for_students(tx, ids, with_home_items_); });
-              for (const auto& one : all)
-                  if (std::ranges::count(ids, one->user_id) > 1) // from two tabs or chats
-                      one->seen = seen[one->user_id];
+              for (const auto& load : all)
+                  if (std::ranges::count(ids, load->user_id) > 1) // from two tabs or chats
+                      load->loaded_facts = loaded[load->user_id];
                   else
-                      one->seen = std::move(seen[one->user_id]);
+                      load->loaded_facts = std::move(loaded[load->user_id]);
           },
           {.concurrency = at_once})
 {}
@@ -149,11 +149,11 @@ snapshot_loader::~snapshot_loader() = default;
 
 async::task<student_snapshot> snapshot_loader::load(const base::uuid& user_id)
 {
-    const auto mine = std::make_shared<pending_load>();
-    mine->user_id = user_id;
-    co_await batcher_.add(mine);
-    if (mine->seen)
-        co_return make_snapshot(user_id, std::move(*mine->seen));
+    const auto own_load = std::make_shared<pending_load>();
+    own_load->user_id = user_id;
+    co_await batcher_.add(own_load);
+    if (own_load->loaded_facts)
+        co_return make_snapshot(user_id, std::move(*own_load->loaded_facts));
     co_return co_await load_from_one_snapshot(db_, user_id, with_home_items_);
 }
 
@@ -174,13 +174,13 @@ std::string_view state_label_of(display_state state)
 {
     switch (state) {
     case display_state::open:
-        return say("unlocked");
+        return msg("unlocked");
     case display_state::unlocking:
-        return say("unlocking");
+        return msg("unlocking");
     case display_state::locked:
         break;
     }
-    return say("locked");
+    return msg("locked");
 }
 
 std::string_view icon_of(stage current_stage)
@@ -194,9 +194,9 @@ std::string_view icon_of(stage current_stage)
 std::string_view state_label_of(stage current_stage)
 {
     if (current_stage == stage::no_video)
-        return say("no video yet");
+        return msg("no video yet");
     if (current_stage == stage::video_unavailable)
-        return say("video unavailable");
+        return msg("video unavailable");
     return state_label_of(display_state_of(current_stage));
 }
 
@@ -242,16 +242,18 @@ std::optional<base::time_point> access_expired_at(const student_course& studied,
 std::string access_expiry_text(const texts::localizer& tr, const student_course& studied)
 {
     if (studied.closure)
-        return tr.text(say("Closed by the author"));
-    auto seen = studied.course;
+        return tr.text(msg("Closed by the author"));
+    auto course_for_student = studied.course;
     const auto end_of = [&](std::int64_t lesson_id) {
         return end_of_access(studied.course, studied.own_end, studied.entitlements, lesson_id, tr.now());
     };
-    seen.access_until = end_of(0);
-    const auto out = access_expiry_text(tr, seen);
-    const auto lasts_longer = [&](const entitlement& e) { return end_of(e.lesson_id) != seen.access_until; };
+    course_for_student.access_until = end_of(0);
+    const auto out = access_expiry_text(tr, course_for_student);
+    const auto lasts_longer = [&](const entitlement& e) {
+        return end_of(e.lesson_id) != course_for_student.access_until;
+    };
     return !out.empty() && std::ranges::any_of(studied.entitlements, lasts_longer)
-               ? tr.text(say("{end}, except purchased or gifted videos"), {{"end", out}})
+               ? tr.text(msg("{end}, except purchased or gifted videos"), {{"end", out}})
                : out;
 }
 
@@ -260,34 +262,34 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& trail)
     const auto& who = trail.student;
     const auto& course = trail.course;
     trail.course.reserved = load_reservation(tx, course.id);
-    student_course there;
+    student_course studied;
     if (who.user_id) {
         auto facts = load_student_facts(tx, *who.user_id, false);
         trail.student.courses_to_connect = facts->courses_to_connect;
         trail.student.unchecked_courses = facts->unchecked_courses;
         for (auto& known : facts->courses)
             if (known.course.id == course.id)
-                there = std::move(known);
+                studied = std::move(known);
     }
-    if (!there.syllabus) { // as far as we know, the student is not in this course
-        there.course = course;
-        there.enrollment = trail.enrollment;
-        there.syllabus = read_syllabus(tx, course, "");
-        there.lessons.resize(there.syllabus->lessons.size());
+    if (!studied.syllabus) { // as far as we know, the student is not in this course
+        studied.course = course;
+        studied.enrollment = trail.enrollment;
+        studied.syllabus = read_syllabus(tx, course, "");
+        studied.lessons.resize(studied.syllabus->lessons.size());
         if (who.user_id)
-            read_held_lessons(tx, *who.user_id, there);
+            read_held_lessons(tx, *who.user_id, studied);
     }
     const auto verdicts =
-        evaluate_access(course, there.syllabus->terms, student_status_of(who, there), base::now());
-    trail.closure = there.closure;
-    trail.expired = find_expired_access(there, base::now());
-    apply_verdict(trail, there, verdicts.at(there.syllabus->index_by_lesson.at(trail.lesson.id)));
-    if (trail.current_verdict.reason != reason::previous_not_open)
+        evaluate_access(course, studied.syllabus->terms, student_status_of(who, studied), base::now());
+    trail.closure = studied.closure;
+    trail.expired = find_expired_access(studied, base::now());
+    apply_verdict(trail, studied, verdicts.at(studied.syllabus->index_by_lesson.at(trail.lesson.id)));
+    if (trail.verdict.reason != reason::previous_not_open)
         return;
     student_snapshot view;
     view.student = who;
     view.now = base::now();
-    for_each_lesson(view, there, [&](const visible_lesson& lesson) {
+    for_each_lesson(view, studied, [&](const visible_lesson& lesson) {
         if (lesson.trail.lesson.id == trail.lesson.id)
             trail.is_previous_blocked = lesson.trail.is_previous_blocked;
     });
@@ -309,14 +311,14 @@ void for_each_lesson(const student_snapshot& snapshot, const student_course& stu
         trail.decision = manual_decision_of(studied, lesson.lesson.id);
         trail.grants = studied.lessons[i].grants;
         trail.watching = studied.lessons[i].watching;
-        const auto at = stage_of(trail);
+        const auto current_stage = stage_of(trail);
         // The student only has to wait: the lesson unlocks with the previous lesson, which is unlocked or unlocking.
-        const bool follows = at == stage::waits_for_previous && trail.current_verdict.basis;
-        const auto seen = follows ? display_state::unlocking : display_state_of(at);
-        if (lesson.lesson.is_removed && seen == display_state::locked && at != stage::video_unavailable &&
-            lesson.lesson.id != named)
+        const bool follows = current_stage == stage::waits_for_previous && trail.verdict.basis;
+        const auto state = follows ? display_state::unlocking : display_state_of(current_stage);
+        if (lesson.lesson.is_removed && state == display_state::locked &&
+            current_stage != stage::video_unavailable && lesson.lesson.id != named)
             continue; // the lesson has left the course and is not unlocked for this student
-        show({trail, at, seen, follows});
+        show({trail, current_stage, state, follows});
         if (lesson.lesson.is_removed)
             continue;
         trail.previous = lesson.lesson;

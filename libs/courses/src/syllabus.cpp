@@ -121,7 +121,7 @@ std::shared_ptr<const syllabus> syllabus_cache::find(std::int64_t course_id, con
 {
     const std::lock_guard lock(mutex_);
     const auto found = all_.find(course_id);
-    return found != all_.end() && found->second.version == version ? found->second.what : nullptr;
+    return found != all_.end() && found->second.version == version ? found->second.cached_syllabus : nullptr;
 }
 
 void syllabus_cache::put(

@@ -59,8 +59,8 @@ std::optional<base::uuid> uuid_of(const nlohmann::json& value)
 held_lessons replay_unlocks(const unlock_history& history, const std::vector<video_move>& moves)
 {
     std::vector<std::tuple<base::time_point, std::size_t, base::uuid, entry>> timeline;
-    const auto add = [&](base::time_point at, entry what, base::uuid tie_breaker = {}) {
-        timeline.emplace_back(at, what.index(), tie_breaker, what);
+    const auto add = [&](base::time_point at, entry change, base::uuid tie_breaker = {}) {
+        timeline.emplace_back(at, change.index(), tie_breaker, change);
     };
     std::set<base::uuid> undone;
     for (const auto& request : history.requests)
@@ -77,7 +77,7 @@ held_lessons replay_unlocks(const unlock_history& history, const std::vector<vid
 
     held_lessons held;
     for (const auto& step : timeline)
-        std::visit([&](const auto* what) { apply(held, *what); }, std::get<entry>(step));
+        std::visit([&](const auto* change) { apply(held, *change); }, std::get<entry>(step));
     return held;
 }
 

@@ -18,17 +18,17 @@ std::string_view label_of(video_status status)
 {
     switch (status) {
     case video_status::ready:
-        return texts::say("ready to play");
+        return texts::msg("ready to play");
     case video_status::processing:
-        return texts::say("Boomstream is processing it");
+        return texts::msg("Boomstream is processing it");
     case video_status::missing:
-        return texts::say("not found in Boomstream");
+        return texts::msg("not found in Boomstream");
     case video_status::not_in_subscription:
-        return texts::say("not in the subscription");
+        return texts::msg("not in the subscription");
     case video_status::not_checked:
         break;
     }
-    return texts::say("not checked");
+    return texts::msg("not checked");
 }
 
 } // namespace coursegate::courses

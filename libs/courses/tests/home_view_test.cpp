@@ -28,7 +28,7 @@ course_view course_with_video(const std::string& title)
     auto& l = out.card.emplace().lesson;
     l.title = title;
     l.state = display_state::open;
-    out.next.what = next_action::kind::watch;
+    out.next.type = next_action::kind::watch;
     return out;
 }
 
@@ -81,7 +81,7 @@ TEST_CASE("the home page has one primary action: what is urgent, then the lesson
                                             item_in(3, "event", "third")})) == "*soon [] later");
 
     auto to_buy = loops;
-    to_buy.next.what = next_action::kind::buy;
+    to_buy.next.type = next_action::kind::buy;
     to_buy.card->lesson.state = display_state::locked;
     to_buy.card->lesson.link = "/buy";
     CHECK(outline_of(home_with({to_buy}, {exam})) == "*exam []");
@@ -92,11 +92,11 @@ TEST_CASE("courses are ordered by deadline, then by the latest activity")
 {
     using enum next_action::kind;
     const auto long_ago = home_noon - std::chrono::days(21);
-    const next_action old_video{.what = resume, .active_at = long_ago},
-        new_tasks{.what = solve, .active_at = home_noon};
+    const next_action old_video{.type = resume, .active_at = long_ago},
+        new_tasks{.type = solve, .active_at = home_noon};
     CHECK(comes_before(new_tasks, old_video));
-    CHECK(comes_before({.what = solve, .deadline = home_noon, .active_at = long_ago}, new_tasks));
-    CHECK(comes_before(old_video, {.what = buy, .deadline = home_noon, .active_at = home_noon}));
+    CHECK(comes_before({.type = solve, .deadline = home_noon, .active_at = long_ago}, new_tasks));
+    CHECK(comes_before(old_video, {.type = buy, .deadline = home_noon, .active_at = home_noon}));
 }
 
 TEST_CASE("a ticket holder reads the venue's time, and nothing about Stepik")

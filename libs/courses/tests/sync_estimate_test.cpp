@@ -6,10 +6,10 @@ using namespace coursegate::courses;
 
 TEST_CASE("without recent syncs the estimate is the default")
 {
-    const auto e = estimate_sync({});
-    CHECK(e.seconds == 2);
-    CHECK(e.waiting == 0);
-    CHECK(e.note.empty());
+    const auto estimate = estimate_sync({});
+    CHECK(estimate.seconds == 2);
+    CHECK(estimate.waiting == 0);
+    CHECK(estimate.note.empty());
 }
 
 TEST_CASE("the estimate includes the requests queued ahead")

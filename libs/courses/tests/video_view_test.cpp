@@ -8,31 +8,31 @@ namespace {
 
 access_trail lesson_of_two_parts()
 {
-    access_trail t;
+    access_trail trail;
     for (int part = 1; part <= 2; ++part) {
-        auto& m = t.media.emplace_back();
-        m.part = part;
-        m.seconds = 600 * part;
-        m.poster = "/posters/" + std::to_string(part);
+        auto& video = trail.media.emplace_back();
+        video.part = part;
+        video.seconds = 600 * part;
+        video.poster = "/posters/" + std::to_string(part);
     }
-    return t;
+    return trail;
 }
 
 } // namespace
 
 TEST_CASE("a video resumes in the part that was not watched to the end")
 {
-    auto t = lesson_of_two_parts();
-    auto v = make_video_view(t, true);
-    CHECK((v.part == 1 && v.position == 0 && v.seconds == 1800 && v.poster == "/posters/1"));
+    auto trail = lesson_of_two_parts();
+    auto view = make_video_view(trail, true);
+    CHECK((view.part == 1 && view.position == 0 && view.seconds == 1800 && view.poster == "/posters/1"));
 
-    t.watching = {{1, 0, true}, {2, 760, false}};
-    v = make_video_view(t, true);
-    CHECK((v.part == 2 && v.position == 760 && v.poster == "/posters/2" && !v.is_watched));
+    trail.watching = {{1, 0, true}, {2, 760, false}};
+    view = make_video_view(trail, true);
+    CHECK((view.part == 2 && view.position == 760 && view.poster == "/posters/2" && !view.is_watched));
 
-    t.watching[1] = {2, 0, true};
-    v = make_video_view(t, true);
-    CHECK((v.part == 1 && v.position == 0 && v.is_watched)); // once more
+    trail.watching[1] = {2, 0, true};
+    view = make_video_view(trail, true);
+    CHECK((view.part == 1 && view.position == 0 && view.is_watched)); // once more
 }
 
 TEST_CASE("a video resumes in the part that was seen last, also on a second viewing")

@@ -129,8 +129,8 @@ pqxx::connection& connection::ensure_open()
 
     auto fresh = throttle_.connect(options_);
     pqxx_compat::configure(*fresh);
-    for (auto& [name, known] : statements_)
-        known.is_on_server = false;
+    for (auto& [name, cached] : statements_)
+        cached.is_on_server = false;
     kept_plans_.forget_session();
 
     {
@@ -195,12 +195,12 @@ connection::prepared& connection::cached_statement(const statement& query)
 }
 
 // A prepared statement lasts as long as the session, even if the transaction that prepared it rolls back.
-void connection::prepare_once(const std::string& name, prepared& known)
+void connection::prepare_once(const std::string& name, prepared& cached)
 {
-    if (known.is_on_server)
+    if (cached.is_on_server)
         return;
-    pqxx_compat::prepare(*open_, name, known.sql);
-    known.is_on_server = true;
+    pqxx_compat::prepare(*open_, name, cached.sql);
+    cached.is_on_server = true;
 }
 
 // The text of an EXECUTE with its parameters. Prepares the statement on the server first.
@@ -236,11 +236,11 @@ std::string connection::take_unsent()
 pqxx::result connection::run_statement(
     pqxx::transaction_base& work, const statement& query, const std::vector<param>& params)
 {
-    auto& known = cached_statement(query);
-    const auto when = known.sql == query.sql ? query.plan.when : plan_policy::kind::each_call;
-    const bool is_prepared = when == plan_policy::kind::automatic;
+    auto& cached = cached_statement(query);
+    const auto policy = cached.sql == query.sql ? query.plan.when : plan_policy::kind::each_call;
+    const bool is_prepared = policy == plan_policy::kind::automatic;
     const auto size = total_size(params);
-    timed_statement timing(*known.seconds, slow_, query.name);
+    timed_statement timing(*cached.seconds, slow_, query.name);
     if (has_unsent() && (!is_prepared || size > max_inlined_query_bytes))
         run_script(work, "");
     pqxx::result out;
@@ -252,10 +252,10 @@ pqxx::result connection::run_statement(
         }
         else if (is_prepared) {
             const std::string name(query.name);
-            prepare_once(name, known);
+            prepare_once(name, cached);
             out = pqxx_compat::exec_prepared(work, name, params);
         }
-        else if (when == plan_policy::kind::kept && size <= max_inlined_query_bytes)
+        else if (policy == plan_policy::kind::kept && size <= max_inlined_query_bytes)
             out = kept_plans_.execute(work, query, params, deferred_);
         else
             out = pqxx_compat::exec_params(work, std::string(query.sql), params);
@@ -316,7 +316,7 @@ pqxx::result connection::run_script(pqxx::transaction_base& work, const std::str
 // libpqxx's transactions send BEGIN separately, which costs one more round trip per transaction. So this code
 // sends BEGIN, COMMIT and ROLLBACK itself.
 void connection::run_transaction_once(
-    const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& then)
+    const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& post_commit)
 {
     auto& usable = ensure_open();
     const bool is_snapshot = mode == commit_mode::snapshot;
@@ -325,7 +325,7 @@ void connection::run_transaction_once(
         pqxx::nontransaction work(usable);
         if (is_snapshot) // libpqxx's pipeline sends its own query first, and then the level can't be set
             run_script(work, "");
-        transaction::access::run_transaction_callback(work, *this, &attached_, body, then);
+        transaction::access::run_transaction_callback(work, *this, &attached_, body, post_commit);
         if (begin_ != nullptr) // the body ran no statement, but the caller expects a round trip
             run_script(work, "");
     }
@@ -382,14 +382,14 @@ bool connection::is_silently_closed()
 // statement only reads. A connection that died earlier (a restarted server) is detected and replaced before
 // anything is sent.
 void connection::run_autocommit(
-    const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& then)
+    const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& post_commit)
 {
     if (mode == commit_mode::autocommit && is_silently_closed())
         close();
     pqxx::nontransaction work(ensure_open());
     try {
         transaction::access::run_transaction_callback(
-            work, *this, &attached_, body, then, mode == commit_mode::autocommit);
+            work, *this, &attached_, body, post_commit, mode == commit_mode::autocommit);
     }
     catch (const pqxx::broken_connection& e) {
         if (mode == commit_mode::autocommit)
@@ -406,22 +406,22 @@ void connection::run_autocommit(
 post_commit_actions connection::transact(
     const std::function<void(transaction&)>& body, commit_mode mode, const std::function<bool()>& may_retry)
 {
-    const metrics::stopwatch whole(transaction_seconds());
-    auto give_up = steady::now() + retry_for;
+    const metrics::stopwatch total_time(transaction_seconds());
+    auto give_up_at = steady::now() + retry_for;
     int deadlocks = 0;
     base::backoff pause({std::chrono::milliseconds(20), std::chrono::milliseconds(500)});
     bool replanned = false;
     for (;;) {
         deferred_.clear(); // an autocommit or a rollback may have left some
         const char* reason = nullptr;
-        std::string what;
+        std::string message;
         try {
-            post_commit_actions then;
+            post_commit_actions post_commit;
             if (mode == commit_mode::autocommit || mode == commit_mode::read_once)
-                run_autocommit(body, mode, then);
+                run_autocommit(body, mode, post_commit);
             else
-                run_transaction_once(body, mode, then);
-            return then;
+                run_transaction_once(body, mode, post_commit);
+            return post_commit;
         }
         catch (const pqxx::in_doubt_error& e) {
             close();
@@ -430,25 +430,25 @@ post_commit_actions connection::transact(
         catch (const pqxx::statement_completion_unknown& error) {
             close(); // 40003 before COMMIT: nothing can have been committed
             reason = "connection";
-            what = first_line(error.what());
+            message = first_line(error.what());
         }
         catch (const pqxx::broken_connection& error) {
             const bool was_open = open_ != nullptr;
             close();
             reason = was_open ? "connection" : "connect";
-            what = first_line(error.what());
+            message = first_line(error.what());
             if (was_open)
-                log::warning("database connection lost", {{"error", what}});
+                log::warning("database connection lost", {{"error", message}});
         }
         catch (const pqxx::deadlock_detected& error) {
             if (++deadlocks <= max_deadlocks)
-                give_up = steady::now() + retry_for;
+                give_up_at = steady::now() + retry_for;
             reason = "deadlock";
-            what = first_line(error.what());
+            message = first_line(error.what());
         }
         catch (const pqxx::transaction_rollback& e) {
             reason = "serialization";
-            what = first_line(e.what());
+            message = first_line(e.what());
         }
         catch (const pqxx::integrity_constraint_violation& e) {
             throw as_constraint_violation(e); // a deferred constraint, checked at COMMIT
@@ -461,7 +461,7 @@ post_commit_actions connection::transact(
             replanned = true;
             close();
             reason = "replan";
-            what = first_line(error.what());
+            message = first_line(error.what());
         }
         catch (const pqxx::sql_error& error) {
             // In other modes 25006 means that a standby answered; in a snapshot it means that the body tried
@@ -476,12 +476,12 @@ post_commit_actions connection::transact(
                 throw;
             close();
             reason = "server";
-            what = first_line(error.what());
+            message = first_line(error.what());
         }
 
         const auto wait = pause.next();
-        if (steady::now() + wait >= give_up || !may_retry())
-            throw unavailable("PostgreSQL is unavailable: " + what);
+        if (steady::now() + wait >= give_up_at || !may_retry())
+            throw unavailable("PostgreSQL is unavailable: " + message);
         count_retry(reason);
         std::this_thread::sleep_for(wait);
     }

@@ -73,13 +73,13 @@ private:
     };
 
     void run_transaction_once(
-        const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& then);
+        const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& post_commit);
     void run_autocommit(
-        const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& then);
+        const std::function<void(transaction&)>& body, commit_mode mode, post_commit_actions& post_commit);
     void set_up_session();
     void roll_back() noexcept;
     prepared& cached_statement(const statement& query);
-    void prepare_once(const std::string& name, prepared& known);
+    void prepare_once(const std::string& name, prepared& cached);
     std::string inline_query_text(
         pqxx::transaction_base& work, const statement& query, const std::vector<param>& params);
     bool has_unsent() const { return begin_ != nullptr || !deferred_.empty(); }

@@ -25,14 +25,14 @@ std::string quote_conninfo_value(const std::string& value)
 }
 
 // The name of the option that libpq rejected, if it is safe to show: text after the last @ is not a password.
-std::string unknown_option(const std::string& url, std::string_view complaint)
+std::string unknown_option(const std::string& url, std::string_view error_message)
 {
     constexpr std::string_view opening = "invalid URI query parameter: \"";
-    const auto at = complaint.find(opening);
+    const auto at = error_message.find(opening);
     if (at == std::string_view::npos ||
         url.find('@', std::min(url.find('?'), url.size())) != std::string::npos)
         return {};
-    const auto name = complaint.substr(at + opening.size());
+    const auto name = error_message.substr(at + opening.size());
     return std::string(name.substr(0, name.find('"')));
 }
 
@@ -48,9 +48,9 @@ std::string invalid_value_error(const PQconninfoOption* options)
     if (PQping(conninfo.c_str()) != PQPING_NO_ATTEMPT)
         return {};
     PGconn* const attempt = PQconnectStart(conninfo.c_str());
-    const std::string complaint = PQerrorMessage(attempt);
+    const std::string error_message = PQerrorMessage(attempt);
     PQfinish(attempt);
-    return "DATABASE_URL is invalid: " + complaint.substr(0, complaint.find('\n'));
+    return "DATABASE_URL is invalid: " + error_message.substr(0, error_message.find('\n'));
 }
 
 } // namespace
@@ -64,10 +64,10 @@ std::string validate_database_url(const base::secret& url)
     const auto parts = base::split_connection_url(text);
     if (std::ranges::count(parts.authority, '@') > 1 || parts.path.find('@') != parts.path.npos)
         return "DATABASE_URL has @ or / in its role or password: write them as %40 and %2F, and % as %25";
-    char* complaint = nullptr;
-    PQconninfoOption* const parsed = PQconninfoParse(text.c_str(), &complaint);
-    const std::string why = complaint == nullptr ? "" : complaint;
-    PQfreemem(complaint);
+    char* error_message = nullptr;
+    PQconninfoOption* const parsed = PQconninfoParse(text.c_str(), &error_message);
+    const std::string why = error_message == nullptr ? "" : error_message;
+    PQfreemem(error_message);
     if (parsed != nullptr) {
         auto error = invalid_value_error(parsed);
         PQconninfoFree(parsed);
@@ -92,13 +92,13 @@ std::string connection_string(const settings& options)
         throw base::bad_configuration("DATABASE_URL is not a PostgreSQL connection string "
                                       "(postgresql://role:password@host[:port]/database)");
 
-    const auto unless_given = [&](const char* name, const char* value) { values.emplace(name, value); };
-    unless_given("connect_timeout", "5");
+    const auto set_default = [&](const char* name, const char* value) { values.emplace(name, value); };
+    set_default("connect_timeout", "5");
     // A host that vanished is noticed within a minute, also while only waiting for a response.
-    unless_given("keepalives_idle", "30");
-    unless_given("keepalives_interval", "10");
-    unless_given("keepalives_count", "3");
-    unless_given("tcp_user_timeout", "30000");
+    set_default("keepalives_idle", "30");
+    set_default("keepalives_interval", "10");
+    set_default("keepalives_count", "3");
+    set_default("tcp_user_timeout", "30000");
     values["client_encoding"] = "UTF8";
     if (!options.application_name.empty())
         values["application_name"] = options.application_name;

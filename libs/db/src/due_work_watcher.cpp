@@ -21,8 +21,8 @@ bool due_work_watcher::begin_check()
         return false;
     ++elapsed_;
     for (auto& e : entries_) {
-        e.is_to_wake = elapsed_.count() % e.condition.interval.count() == 0;
-        is_checking_ = is_checking_ || e.is_to_wake;
+        e.should_wake = elapsed_.count() % e.condition.interval.count() == 0;
+        is_checking_ = is_checking_ || e.should_wake;
     }
     return is_checking_;
 }
@@ -33,7 +33,7 @@ void due_work_watcher::evaluate(transaction& tx)
     std::vector<std::string> columns;
     std::vector<bool> turns;
     for (const auto& watched : entries_) {
-        turns.push_back(watched.is_to_wake);
+        turns.push_back(watched.should_wake);
         // The subquery hides the turns from the planner, so that one plan serves all checks.
         columns.push_back(fmt::format("case when (select ($1::boolean[])[{}]) then {} end is true",
             turns.size(), watched.condition.sql));
@@ -43,7 +43,7 @@ void due_work_watcher::evaluate(transaction& tx)
     const auto rows = tx.exec(statement{"db.find_due_work", sql}, turns);
     lock.lock();
     for (std::size_t i = 0; i < turns.size(); ++i)
-        entries_[i].is_to_wake = rows[0][static_cast<int>(i)].as<bool>();
+        entries_[i].should_wake = rows[0][static_cast<int>(i)].as<bool>();
 }
 
 void due_work_watcher::end_check()
@@ -51,7 +51,7 @@ void due_work_watcher::end_check()
     const std::lock_guard lock(mutex_);
     is_checking_ = false;
     for (auto& e : entries_)
-        if (std::exchange(e.is_to_wake, false))
+        if (std::exchange(e.should_wake, false))
             e.wake();
 }
 

@@ -29,7 +29,7 @@ private:
     {
         due_condition condition;
         std::function<void()> wake;
-        bool is_to_wake = false;
+        bool should_wake = false;
     };
 
     std::mutex mutex_;

@@ -21,8 +21,8 @@ constexpr statement plan_as_usual{"db.plan_as_usual", R"(
 std::vector<pqxx::result> exec_by_key(transaction& tx, std::string_view name, std::vector<query> all)
 {
     std::vector<query> wrapped{{plan_by_key, {}}};
-    for (auto& one : all)
-        wrapped.push_back(std::move(one));
+    for (auto& entry : all)
+        wrapped.push_back(std::move(entry));
     wrapped.push_back({plan_as_usual, {}});
     const auto start = std::chrono::steady_clock::now();
     const auto results = tx.exec_batch(name, wrapped);

@@ -10,7 +10,7 @@ namespace {
 
 bool has_parameters(const std::vector<std::string>& constants)
 {
-    return std::ranges::any_of(constants, [](const std::string& one) { return one.empty(); });
+    return std::ranges::any_of(constants, [](const std::string& constant) { return constant.empty(); });
 }
 
 // The length of the string, quoted name or comment with which `sql` begins, or else 1.

@@ -41,14 +41,14 @@ std::optional<lease> acquire_lease(
     return lease{name, holder, get<std::int64_t>(rows[0], "term")};
 }
 
-bool is_still_leader(transaction& tx, const lease& held)
+bool is_still_leader(transaction& tx, const lease& held_lease)
 {
-    return !tx.exec(check, held.name, held.holder, held.term).empty();
+    return !tx.exec(check, held_lease.name, held_lease.holder, held_lease.term).empty();
 }
 
-void release_lease(transaction& tx, const lease& held)
+void release_lease(transaction& tx, const lease& held_lease)
 {
-    tx.exec(expire_lease, held.name, held.holder, held.term);
+    tx.exec(expire_lease, held_lease.name, held_lease.holder, held_lease.term);
 }
 
 } // namespace coursegate::db

@@ -34,7 +34,7 @@ struct closer
 };
 using handle = std::unique_ptr<PGconn, closer>;
 
-struct clearer
+struct result_deleter
 {
     void operator()(PGresult* result) const { PQclear(result); }
 };
@@ -100,11 +100,11 @@ struct listener::impl : std::enable_shared_from_this<impl>
     {
         if (PQsendQuery(link, sql.c_str()) == 0)
             return first_line_of(PQerrorMessage(link));
-        const auto give_up = std::chrono::steady_clock::now() + response_timeout;
+        const auto give_up_at = std::chrono::steady_clock::now() + response_timeout;
         for (;;) {
             while (PQisBusy(link) != 0) {
-                const auto left =
-                    std::chrono::ceil<std::chrono::milliseconds>(give_up - std::chrono::steady_clock::now());
+                const auto left = std::chrono::ceil<std::chrono::milliseconds>(
+                    give_up_at - std::chrono::steady_clock::now());
                 bool readable = false;
                 if (wait_for_socket_or_stop(
                         PQsocket(link), static_cast<int>(std::max<std::int64_t>(left.count(), 0)), readable))
@@ -114,7 +114,7 @@ struct listener::impl : std::enable_shared_from_this<impl>
                 if (PQconsumeInput(link) == 0)
                     return first_line_of(PQerrorMessage(link));
             }
-            const std::unique_ptr<PGresult, clearer> result(PQgetResult(link));
+            const std::unique_ptr<PGresult, result_deleter> result(PQgetResult(link));
             if (!result)
                 return {};
             const auto status = PQresultStatus(result.get());
@@ -158,8 +158,8 @@ struct listener::impl : std::enable_shared_from_this<impl>
         pause.reset();
         logged = false;
         set_state(true, {});
-        for (auto& [name, one] : channels) // notifications may have been sent before LISTEN
-            dispatch_notification(one);
+        for (auto& [name, channel] : channels) // notifications may have been sent before LISTEN
+            dispatch_notification(channel);
 
         for (;;) {
             bool readable = false;

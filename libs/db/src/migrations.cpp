@@ -247,11 +247,11 @@ std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
     for (std::size_t i = 0; i < all.size(); ++i) {
         const auto& step = all[i];
         const auto path = step.schema + "/" + step.name;
-        bool was_there = std::ranges::count(state.pending, path) == 0;
+        bool was_applied = std::ranges::count(state.pending, path) == 0;
         try {
-            if (!was_there)
+            if (!was_applied)
                 run_schema_change(owner, path, max_tries,
-                    [&](transaction& tx) { was_there = apply_migration(tx, step, hashes[i], true); });
+                    [&](transaction& tx) { was_applied = apply_migration(tx, step, hashes[i], true); });
         }
         catch (const base::dependency_down&) {
             throw;
@@ -264,9 +264,9 @@ std::vector<applied> migrate(session& owner, const std::vector<migration>& all)
             throw std::runtime_error(
                 fmt::format("migration {}/{} failed: {}", step.schema, step.name, e.what()));
         }
-        if (!was_there)
+        if (!was_applied)
             log::info("migration applied", {{"schema", step.schema}, {"migration", step.name}});
-        out.push_back(applied{step.schema, step.name, was_there});
+        out.push_back(applied{step.schema, step.name, was_applied});
     }
     return out;
 }

@@ -68,7 +68,7 @@ struct pool::impl
             : link(options, attached, throttle)
         {}
         connection link;
-        std::condition_variable called;
+        std::condition_variable wake_signal;
         bool is_idle = true; // waits to be called
         std::optional<pool_clock::time_point> closes_at;
         // When it was last called, or began or ended a job.
@@ -112,73 +112,73 @@ struct pool::impl
     {
         sleeper.is_idle = false;
         sleeper.last_progress = pool_clock::now();
-        sleeper.called.notify_one();
+        sleeper.wake_signal.notify_one();
     }
 
     bool is_first_worker(const worker& candidate) const { return &candidate == workers.front().get(); }
 
-    // From when `me` may take the next job. Mutex held.
-    pool_clock::time_point earliest_start(const worker& me, pool_clock::time_point now) const
+    // From when `self` may take the next job. Mutex held.
+    pool_clock::time_point earliest_start(const worker& self, pool_clock::time_point now) const
     {
-        if (is_first_worker(me) || !load.is_quiet(now))
+        if (is_first_worker(self) || !load.is_quiet(now))
             return now;
         return std::min(jobs.front().submitted, workers.front()->last_progress.load()) + max_quiet_wait;
     }
 
     // Closes the worker's connection when its time has come. That happens between transactions, and no lock
     // or lease outlives a transaction on its session, so nothing is lost.
-    static void wait_for_job(worker& me, std::unique_lock<std::mutex>& lock)
+    static void wait_for_job(worker& self, std::unique_lock<std::mutex>& lock)
     {
-        const auto is_called = [&] { return !me.is_idle; };
-        if (me.closes_at && !me.called.wait_until(lock, *me.closes_at, is_called)) {
-            me.closes_at.reset();
+        const auto is_called = [&] { return !self.is_idle; };
+        if (self.closes_at && !self.wake_signal.wait_until(lock, *self.closes_at, is_called)) {
+            self.closes_at.reset();
             lock.unlock();
-            me.link.close();
+            self.link.close();
             lock.lock();
         }
-        me.called.wait(lock, is_called);
+        self.wake_signal.wait(lock, is_called);
     }
 
-    void run_worker(worker& me)
+    void run_worker(worker& self)
     {
         std::unique_lock lock(mutex);
         do {
-            wait_for_job(me, lock);
-            run_queued_jobs(me, lock);
-            me.is_idle = true;
+            wait_for_job(self, lock);
+            run_queued_jobs(self, lock);
+            self.is_idle = true;
         } while (!stopping);
         --alive;
         lock.unlock();
         ended.notify_all();
     }
 
-    void run_queued_jobs(worker& me, std::unique_lock<std::mutex>& lock)
+    void run_queued_jobs(worker& self, std::unique_lock<std::mutex>& lock)
     {
         while (!jobs.empty()) {
             const auto now = pool_clock::now();
-            if (const auto start = earliest_start(me, now); now < start) {
-                me.called.wait_until(lock, start);
+            if (const auto start = earliest_start(self, now); now < start) {
+                self.wake_signal.wait_until(lock, start);
                 continue;
             }
             job next = std::move(jobs.front());
             jobs.pop_front();
             queue_length.set(static_cast<double>(jobs.size()));
-            me.last_progress = now;
+            self.last_progress = now;
             lock.unlock();
-            run_job(me, next);
+            run_job(self, next);
             lock.lock();
-            const auto finished = me.last_progress.load();
+            const auto finished = self.last_progress.load();
             load.add_transaction(now, finished);
-            if (!is_first_worker(me))
-                me.closes_at = finished + options.idle_timeout;
+            if (!is_first_worker(self))
+                self.closes_at = finished + options.idle_timeout;
         }
     }
 
-    void run_job(worker& me, job& next)
+    void run_job(worker& self, job& next)
     {
         std::exception_ptr error;
         try {
-            const auto then = me.link.transact(next.body, next.mode, [this] { return !is_stopping(); });
+            const auto then = self.link.transact(next.body, next.mode, [this] { return !is_stopping(); });
             for (const auto& call : then.calls)
                 call();
             for (const auto& topic : then.topics)
@@ -196,7 +196,7 @@ struct pool::impl
         }
         // The body and its captures belong to the coroutine: destroy them before it resumes.
         next.body = nullptr;
-        me.last_progress = pool_clock::now(); // before the coroutine can submit its next job
+        self.last_progress = pool_clock::now(); // before the coroutine can submit its next job
         next.done(std::move(error));
     }
 
@@ -231,14 +231,14 @@ struct pool::impl
     void record_success()
     {
         const std::lock_guard lock(health_mutex);
-        last_good = base::now();
+        last_success_at = base::now();
         last_error.clear();
     }
 
-    void record_failure(const char* what)
+    void record_failure(const char* message)
     {
         const std::lock_guard lock(health_mutex);
-        last_error = what;
+        last_error = message;
     }
 
     void begin_stop()
@@ -281,7 +281,7 @@ struct pool::impl
 
     std::mutex health_mutex;
     std::string last_error;
-    std::optional<base::time_point> last_good;
+    std::optional<base::time_point> last_success_at;
 };
 
 // The executor of the awaiting coroutine is used, not this one: several loops may share a pool.
@@ -322,7 +322,7 @@ async::health pool::check() const
     const std::lock_guard lock(impl_->health_mutex);
     out.ok = impl_->last_error.empty();
     out.detail = impl_->last_error;
-    out.last_work = impl_->last_good;
+    out.last_work = impl_->last_success_at;
     return out;
 }
 
@@ -343,9 +343,9 @@ async::task<bool> pool::is_due(due_condition condition)
                          transaction& tx) { return tx.exec(statement{"db.is_due", sql})[0][0].as<bool>(); });
 }
 
-void pool::attach(std::type_index type, std::weak_ptr<void> what)
+void pool::attach(std::type_index type, std::weak_ptr<void> attachment)
 {
-    impl_->attached.put(type, std::move(what));
+    impl_->attached.put(type, std::move(attachment));
 }
 
 async::task<void> pool::run(std::function<void(transaction&)> body, commit_mode mode)

@@ -9,17 +9,17 @@ namespace {
 // The value of a line such as `CONSTRAINT NAME:  users_email_key` (libpq's verbose form).
 std::string labelled_line_value(std::string_view message, std::string_view label)
 {
-    std::size_t at = 0;
-    while (at < message.size()) {
-        const auto end = std::min(message.find('\n', at), message.size());
-        std::string_view line = message.substr(at, end - at);
+    std::size_t offset = 0;
+    while (offset < message.size()) {
+        const auto end = std::min(message.find('\n', offset), message.size());
+        std::string_view line = message.substr(offset, end - offset);
         if (line.starts_with(label)) {
             line.remove_prefix(label.size());
             while (!line.empty() && line.front() == ' ')
                 line.remove_prefix(1);
             return std::string(line);
         }
-        at = end + 1;
+        offset = end + 1;
     }
     return {};
 }

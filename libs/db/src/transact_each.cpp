@@ -10,9 +10,9 @@ async::task<void> transact_each(pool& db, std::vector<base::uuid> ids, std::stri
     std::function<void(transaction&, const base::uuid&)> body)
 {
     for (const auto& id : ids) {
-        auto one = [&](transaction& tx) { body(tx, id); };
+        auto body_for_id = [&](transaction& tx) { body(tx, id); };
         try {
-            co_await db.transact(one);
+            co_await db.transact(body_for_id);
         }
         catch (const base::dependency_down&) {
             throw;

@@ -37,11 +37,11 @@ std::string format_array_literal(const Range& all, Append append)
 {
     std::string out = "{";
     bool first = true;
-    for (const auto& one : all) {
+    for (const auto& element : all) {
         if (!first)
             out += ',';
         first = false;
-        append(out, one);
+        append(out, element);
     }
     return out + "}";
 }
@@ -100,27 +100,27 @@ std::vector<std::string> parse_array_elements(
         throw_type_mismatch(column, type, text);
     if (text == "{}")
         return out;
-    std::size_t at = 1;
-    while (at < text.size()) {
+    std::size_t offset = 1;
+    while (offset < text.size()) {
         std::string element;
-        const bool quoted = text[at] == '"';
+        const bool quoted = text[offset] == '"';
         if (quoted) {
-            for (++at; at < text.size() && text[at] != '"'; ++at) {
-                if (text[at] == '\\')
-                    ++at;
-                if (at < text.size())
-                    element += text[at];
+            for (++offset; offset < text.size() && text[offset] != '"'; ++offset) {
+                if (text[offset] == '\\')
+                    ++offset;
+                if (offset < text.size())
+                    element += text[offset];
             }
-            ++at; // the closing quote
+            ++offset; // the closing quote
         }
         else
-            while (at < text.size() && text[at] != ',' && text[at] != '}')
-                element += text[at++];
-        if (at >= text.size() || (text[at] != ',' && text[at] != '}') ||
+            while (offset < text.size() && text[offset] != ',' && text[offset] != '}')
+                element += text[offset++];
+        if (offset >= text.size() || (text[offset] != ',' && text[offset] != '}') ||
             (!quoted && (element == "NULL" || element.empty())))
             throw_type_mismatch(column, type, text);
         out.push_back(std::move(element));
-        ++at; // the comma or the closing brace
+        ++offset; // the comma or the closing brace
     }
     return out;
 }
@@ -148,19 +148,20 @@ param::param(double value)
 param::param(base::time_point value) : text_(format_timestamp(value)) {}
 
 param::param(const std::vector<std::int64_t>& values)
-    : text_(format_array_literal(values,
-          [](std::string& out, std::int64_t one) { fmt::format_to(std::back_inserter(out), "{}", one); }))
+    : text_(format_array_literal(values, [](std::string& out, std::int64_t element) {
+          fmt::format_to(std::back_inserter(out), "{}", element);
+      }))
 {}
 
 param::param(const std::vector<std::string>& values) : text_(format_array_literal(values, append_quoted)) {}
 
 param::param(const std::vector<base::uuid>& values)
     : text_(format_array_literal(
-          values, [](std::string& out, const base::uuid& one) { out += base::to_string(one); }))
+          values, [](std::string& out, const base::uuid& element) { out += base::to_string(element); }))
 {}
 
 param::param(const std::vector<bool>& values)
-    : text_(format_array_literal(values, [](std::string& out, bool one) { out += one ? 't' : 'f'; }))
+    : text_(format_array_literal(values, [](std::string& out, bool element) { out += element ? 't' : 'f'; }))
 {}
 
 param bytea_param(std::string_view raw)
@@ -171,9 +172,9 @@ param bytea_param(std::string_view raw)
 param timestamp_array(const std::vector<std::optional<base::time_point>>& values)
 {
     return param(
-        format_array_literal(values, [](std::string& out, const std::optional<base::time_point>& one) {
-            if (one)
-                append_quoted(out, format_timestamp(*one));
+        format_array_literal(values, [](std::string& out, const std::optional<base::time_point>& element) {
+            if (element)
+                append_quoted(out, format_timestamp(*element));
             else
                 out += "NULL";
         }));
@@ -181,8 +182,9 @@ param timestamp_array(const std::vector<std::optional<base::time_point>>& values
 
 param bytea_array_param(const std::vector<std::string>& values)
 {
-    return param(format_array_literal(values,
-        [](std::string& out, const std::string& one) { append_quoted(out, format_bytea_literal(one)); }));
+    return param(format_array_literal(values, [](std::string& out, const std::string& element) {
+        append_quoted(out, format_bytea_literal(element));
+    }));
 }
 
 template <>
@@ -258,20 +260,20 @@ template <>
 std::vector<std::int64_t> get(const pqxx::row& row, const char* column)
 {
     const auto text = field_text(row, column);
-    const auto* at = text.data();
-    const auto* const end = at + text.size();
-    if (text.size() < 2 || *at != '{' || *(end - 1) != '}')
+    const auto* cursor = text.data();
+    const auto* const end = cursor + text.size();
+    if (text.size() < 2 || *cursor != '{' || *(end - 1) != '}')
         throw_type_mismatch(column, "bigint[]", text);
     std::vector<std::int64_t> out;
-    while (at != end) {
-        if (*at == '{' || *at == '}' || *at == ',') {
-            ++at;
+    while (cursor != end) {
+        if (*cursor == '{' || *cursor == '}' || *cursor == ',') {
+            ++cursor;
             continue;
         }
-        const auto [after, code] = std::from_chars(at, end, out.emplace_back());
+        const auto [after, code] = std::from_chars(cursor, end, out.emplace_back());
         if (code != std::errc() || (*after != ',' && *after != '}'))
             throw_type_mismatch(column, "bigint[]", text);
-        at = after;
+        cursor = after;
     }
     return out;
 }

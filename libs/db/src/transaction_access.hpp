@@ -17,8 +17,8 @@ struct transaction::access
     // Runs body, rethrows the first error of a statement even when the body caught it, and commits nothing. `single`:
     // a second statement is refused.
     static void run_transaction_callback(pqxx::transaction_base& work, connection& owner,
-        attachments* attached, const std::function<void(transaction&)>& body, post_commit_actions& then,
-        bool single = false)
+        attachments* attached, const std::function<void(transaction&)>& body,
+        post_commit_actions& post_commit, bool single = false)
     {
         transaction tx;
         tx.work_ = &work;
@@ -28,8 +28,8 @@ struct transaction::access
         body(tx);
         if (tx.first_error_)
             std::rethrow_exception(tx.first_error_);
-        then.topics = std::move(tx.topics_);
-        then.calls = std::move(tx.calls_);
+        post_commit.topics = std::move(tx.topics_);
+        post_commit.calls = std::move(tx.calls_);
     }
 };
 

@@ -28,12 +28,13 @@ extern "C" std::time_t time(std::time_t* copy) noexcept
 
 TEST_CASE("a clock that is set forward while a connection is being made is no timeout")
 {
-    fixture f;
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()));
+    fixture fixture;
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()));
     between.pause();
     between.set_delay(20ms); // no response is there when libpq first looks for it
-    auto connected = std::async(std::launch::async, [&] { db::session(f.options).execute_plain("select"); });
+    auto connected =
+        std::async(std::launch::async, [&] { db::session(fixture.options).execute_plain("select"); });
     REQUIRE(testkit::eventually(20s, [&] { return between.accepted_connections() > 0; }));
     seconds_ahead = 12;
     between.resume();

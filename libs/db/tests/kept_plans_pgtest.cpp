@@ -19,10 +19,10 @@ struct planning_session
     {}
 
     template <class... P>
-    std::string value_of(const db::statement& s, const P&... params)
+    std::string value_of(const db::statement& statement, const P&... params)
     {
         return session.transact(
-            [&](db::transaction& tx) { return std::string(tx.exec(s, params...)[0][0].c_str()); });
+            [&](db::transaction& tx) { return std::string(tx.exec(statement, params...)[0][0].c_str()); });
     }
 
     // The number of kept plans, and of the executions that were planned for their arguments instead.

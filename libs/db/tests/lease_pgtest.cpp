@@ -29,9 +29,9 @@ struct lease_fixture
         return empty.owner().transact(
             [&](db::transaction& tx) { return db::acquire_lease(tx, "sweep", holder, ttl); });
     }
-    bool is_leader(const db::lease& l)
+    bool is_leader(const db::lease& lease)
     {
-        return empty.owner().transact([&](db::transaction& tx) { return db::is_still_leader(tx, l); });
+        return empty.owner().transact([&](db::transaction& tx) { return db::is_still_leader(tx, lease); });
     }
 
     void expire_now()
@@ -48,61 +48,61 @@ struct lease_fixture
 
 TEST_CASE("one holder at a time; the term grows with each change of holder")
 {
-    lease_fixture f;
-    const auto first = f.try_acquire("a", 1h);
+    lease_fixture fixture;
+    const auto first = fixture.try_acquire("a", 1h);
     REQUIRE(first);
     CHECK(first->term == 1);
-    CHECK_FALSE(f.try_acquire("b", 1h));
-    const auto renewed = f.try_acquire("a", 100ms);
+    CHECK_FALSE(fixture.try_acquire("b", 1h));
+    const auto renewed = fixture.try_acquire("a", 100ms);
     REQUIRE(renewed);
     CHECK(renewed->term == 1);
-    CHECK(f.is_leader(*first));
+    CHECK(fixture.is_leader(*first));
 
     std::optional<db::lease> second;
-    CHECK(testkit::eventually(20s, [&] { return (second = f.try_acquire("b", 1h)).has_value(); }));
+    CHECK(testkit::eventually(20s, [&] { return (second = fixture.try_acquire("b", 1h)).has_value(); }));
     CHECK(second->term == 2);
-    CHECK_FALSE(f.is_leader(*first));
-    CHECK(f.is_leader(*second));
-    CHECK_FALSE(f.try_acquire("a", 1h));
+    CHECK_FALSE(fixture.is_leader(*first));
+    CHECK(fixture.is_leader(*second));
+    CHECK_FALSE(fixture.try_acquire("a", 1h));
 }
 
 TEST_CASE("a lease that ran out still fences while nobody else took it")
 {
-    lease_fixture f;
-    const auto l = f.try_acquire("a", 1h);
-    REQUIRE(l);
-    f.expire_now();
-    CHECK(f.is_leader(*l));
-    CHECK(f.try_acquire("a", 1s)->term == 1);
+    lease_fixture fixture;
+    const auto lease = fixture.try_acquire("a", 1h);
+    REQUIRE(lease);
+    fixture.expire_now();
+    CHECK(fixture.is_leader(*lease));
+    CHECK(fixture.try_acquire("a", 1s)->term == 1);
 }
 
 TEST_CASE("releasing a lease lets the next holder acquire it at once, with a new term")
 {
-    lease_fixture f;
-    const auto l = f.try_acquire("a", 1h);
-    REQUIRE(l);
-    f.empty.owner().transact([&](db::transaction& tx) { db::release_lease(tx, *l); });
-    CHECK_FALSE(f.is_leader(*l));
-    CHECK(f.try_acquire("b", 1h)->term == 2);
+    lease_fixture fixture;
+    const auto lease = fixture.try_acquire("a", 1h);
+    REQUIRE(lease);
+    fixture.empty.owner().transact([&](db::transaction& tx) { db::release_lease(tx, *lease); });
+    CHECK_FALSE(fixture.is_leader(*lease));
+    CHECK(fixture.try_acquire("b", 1h)->term == 2);
     // A second release by the former holder has no effect.
-    f.empty.owner().transact([&](db::transaction& tx) { db::release_lease(tx, *l); });
-    CHECK_FALSE(f.try_acquire("a", 1s));
+    fixture.empty.owner().transact([&](db::transaction& tx) { db::release_lease(tx, *lease); });
+    CHECK_FALSE(fixture.try_acquire("a", 1s));
 }
 
 TEST_CASE("a new leader waits until the fenced work of the old one has ended")
 {
-    lease_fixture f;
-    const auto old = f.try_acquire("a", 1h);
+    lease_fixture fixture;
+    const auto old = fixture.try_acquire("a", 1h);
     REQUIRE(old);
-    f.expire_now();
+    fixture.expire_now();
 
     db::settings options;
-    options.url = base::secret(f.empty.url());
+    options.url = base::secret(fixture.empty.url());
     db::session other(options);
     std::optional<db::lease> fresh;
     std::thread taker;
     std::atomic<bool> taken{false};
-    f.empty.owner().transact([&](db::transaction& tx) {
+    fixture.empty.owner().transact([&](db::transaction& tx) {
         REQUIRE(db::is_still_leader(tx, *old));
         taker = std::thread([&] {
             fresh = other.transact(
@@ -118,9 +118,9 @@ TEST_CASE("a new leader waits until the fenced work of the old one has ended")
 
 TEST_CASE("a follower checks the lease without writing")
 {
-    lease_fixture f;
-    REQUIRE(f.try_acquire("a", 1h));
-    f.empty.owner().transact([](db::transaction& tx) {
+    lease_fixture fixture;
+    REQUIRE(fixture.try_acquire("a", 1h));
+    fixture.empty.owner().transact([](db::transaction& tx) {
         CHECK_FALSE(db::acquire_lease(tx, "sweep", "b", 1h));
         constexpr db::statement has_written{
             "test.has_written", "select pg_current_xact_id_if_assigned() is not null as yes"};
@@ -130,16 +130,17 @@ TEST_CASE("a follower checks the lease without writing")
 
 TEST_CASE("of many that try at once exactly one leads")
 {
-    lease_fixture f;
+    lease_fixture fixture;
     db::settings options;
-    options.url = base::secret(f.empty.url());
+    options.url = base::secret(fixture.empty.url());
     std::atomic<int> leaders{0};
     std::vector<std::thread> all;
     for (int i = 0; i < 8; ++i)
         all.emplace_back([&, i] {
-            db::session s(options);
+            db::session session(options);
             const auto holder = "h" + std::to_string(i);
-            if (s.transact([&](db::transaction& tx) { return db::acquire_lease(tx, "sweep", holder, 1min); }))
+            if (session.transact(
+                    [&](db::transaction& tx) { return db::acquire_lease(tx, "sweep", holder, 1min); }))
                 ++leaders;
         });
     for (auto& t : all)

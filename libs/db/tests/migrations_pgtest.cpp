@@ -12,9 +12,9 @@ using namespace coursegate;
 
 namespace {
 
-std::int64_t query_number(db::session& s, const std::string& sql)
+std::int64_t query_number(db::session& session, const std::string& sql)
 {
-    return s.transact([&](db::transaction& tx) {
+    return session.transact([&](db::transaction& tx) {
         return db::get<std::int64_t>(tx.exec(db::statement{"test.n", sql, db::plan_each_call})[0], "n");
     });
 }
@@ -158,8 +158,8 @@ TEST_CASE("several runs at once apply each file once")
     for (int i = 0; i < 4; ++i)
         runs.emplace_back([&] {
             try {
-                db::session s(options);
-                for (const auto& a : db::migrate(s, all))
+                db::session session(options);
+                for (const auto& a : db::migrate(session, all))
                     applied += a.already_applied ? 0 : 1;
             }
             catch (const std::exception& e) {

@@ -22,7 +22,7 @@ int backend_pid_of(db::transaction& tx)
 }
 
 // True if `count` transactions, each of which waits for the others, were open at the same time.
-bool run_concurrently(fixture& f, db::pool& pool, int count)
+bool run_concurrently(fixture& fixture, db::pool& pool, int count)
 {
     std::atomic<int> begun{0}, met{0};
     int ended = 0;
@@ -32,8 +32,9 @@ bool run_concurrently(fixture& f, db::pool& pool, int count)
         met += testkit::eventually(10s, [&] { return begun == count; }) ? 1 : 0;
     };
     for (int i = 0; i < count; ++i)
-        boost::asio::co_spawn(f.loop, pool.transact(meet), [&](const std::exception_ptr&) { ++ended; });
-    testkit::run(f.loop, [&] { return testkit::eventually_async(60s, [&] { return ended == count; }); }, 90s);
+        boost::asio::co_spawn(fixture.loop, pool.transact(meet), [&](const std::exception_ptr&) { ++ended; });
+    testkit::run(
+        fixture.loop, [&] { return testkit::eventually_async(60s, [&] { return ended == count; }); }, 90s);
     return met == count;
 }
 
@@ -41,21 +42,22 @@ bool run_concurrently(fixture& f, db::pool& pool, int count)
 
 TEST_CASE("an idle pool keeps its first connection, and opens the others when they are needed", "[idle]")
 {
-    fixture f(4);
-    f.options.idle_timeout = 200ms;
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(4);
+    fixture.options.idle_timeout = 200ms;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto backends = [](db::transaction& tx) {
         return db::get<int>(tx.exec(count_pool_backends)[0], "n");
     };
-    const int first = transact(f.loop, pool, backend_pid_of);
+    const int first = transact(fixture.loop, pool, backend_pid_of);
     for (int round = 0; round < 3; ++round) {
-        CHECK(run_concurrently(f, pool, 4));
-        const auto quiet_from = std::chrono::steady_clock::now() + 2 * f.options.idle_timeout;
+        CHECK(run_concurrently(fixture, pool, 4));
+        const auto quiet_from = std::chrono::steady_clock::now() + 2 * fixture.options.idle_timeout;
         CHECK(testkit::eventually(20s, [&] {
-            return std::chrono::steady_clock::now() > quiet_from && f.empty.owner().transact(backends) == 1;
+            return std::chrono::steady_clock::now() > quiet_from &&
+                   fixture.empty.owner().transact(backends) == 1;
         }));
-        CHECK(transact(f.loop, pool, backend_pid_of) == first);
+        CHECK(transact(fixture.loop, pool, backend_pid_of) == first);
     }
     CHECK(pool.check().ok);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }

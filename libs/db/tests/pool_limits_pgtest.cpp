@@ -17,20 +17,20 @@ using namespace coursegate::db::tests;
 
 TEST_CASE("calls fail as unavailable within seconds during an outage, and the pool reconnects")
 {
-    fixture f;
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()));
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     between.set_refusing(true);
 
     const auto began = std::chrono::steady_clock::now();
-    CHECK_THROWS_AS(testkit::run(f.loop, [&] { return pool.start(); }), db::unavailable);
+    CHECK_THROWS_AS(testkit::run(fixture.loop, [&] { return pool.start(); }), db::unavailable);
     CHECK(std::chrono::steady_clock::now() - began < 20s);
     CHECK_FALSE(pool.check().ok);
     CHECK_FALSE(pool.check().detail.empty());
 
     between.set_refusing(false);
-    transact(f.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 1, "one"); });
+    transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 1, "one"); });
     CHECK(pool.check().ok);
 
     // A short absence (a restart) is waited out.
@@ -42,35 +42,37 @@ TEST_CASE("calls fail as unavailable within seconds during an outage, and the po
             3s, [&] { return between.accepted_connections() >= before + 3; }); // it has tried, and again
         between.set_refusing(false);
     });
-    transact(f.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 2, "two"); });
+    transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 2, "two"); });
     back.join();
-    CHECK(f.item_count() == 2);
-    stop(f.loop, pool);
+    CHECK(fixture.item_count() == 2);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("connection attempts to a refusing server are throttled, however many callers wait")
 {
-    fixture f;
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()) + "_of_nobody");
-    db::pool pool(f.loop.get_executor(), f.options);
-    const auto check = [&] { transact(f.loop, pool, [](db::transaction& tx) { tx.exec(count_items); }); };
+    fixture fixture;
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()) + "_of_nobody");
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
+    const auto check = [&] {
+        transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(count_items); });
+    };
     CHECK_THROWS_AS(check(), db::unavailable);
     const auto before = between.accepted_connections();
     CHECK(before < 20);
     CHECK_THROWS_AS(check(), db::unavailable); // three seconds
     CHECK(between.accepted_connections() <=
           before + 8); // each try is two: the second finds out whether anybody is there
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a wrong password is reported with the server's message, without the password")
 {
-    fixture f;
-    auto wrong = f.options;
+    fixture fixture;
+    auto wrong = fixture.options;
     wrong.url = base::secret("postgresql://nobody_here:hunter2@127.0.0.1:1/none");
     try {
-        db::session s(wrong);
+        db::session session(wrong);
         FAIL("connected");
     }
     catch (const db::unavailable& e) {
@@ -80,30 +82,30 @@ TEST_CASE("a wrong password is reported with the server's message, without the p
 
 TEST_CASE("a statement that takes too long is ended by the server and not repeated")
 {
-    fixture f(1, 200ms);
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1, 200ms);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     int runs = 0;
     constexpr db::statement wait{"test.wait", "select pg_advisory_xact_lock(1)"};
-    f.empty.owner().execute_plain("select pg_advisory_lock(1)");
+    fixture.empty.owner().execute_plain("select pg_advisory_lock(1)");
     const auto body = [&](db::transaction& tx) {
         ++runs;
         tx.exec(wait);
     };
-    CHECK_THROWS_AS(transact(f.loop, pool, body), db::unavailable);
+    CHECK_THROWS_AS(transact(fixture.loop, pool, body), db::unavailable);
     CHECK(runs == 1);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("every connection carries its name, path, zone and limits")
 {
-    fixture f;
-    f.options.search_path = "accounts, catalog";
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    fixture.options.search_path = "accounts, catalog";
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     constexpr db::statement show{"test.show", R"(
     select current_setting('application_name') as name, current_setting('search_path') as path,
       current_setting('TimeZone') as zone, current_setting('statement_timeout') as statement,
       current_setting('idle_in_transaction_session_timeout') as idle)"};
-    transact(f.loop, pool, [&](db::transaction& tx) {
+    transact(fixture.loop, pool, [&](db::transaction& tx) {
         const auto row = tx.exec(show)[0];
         CHECK(db::get<std::string>(row, "name") == "pool_pgtest");
         CHECK(db::get<std::string>(row, "path") == "accounts, catalog");
@@ -111,49 +113,49 @@ TEST_CASE("every connection carries its name, path, zone and limits")
         CHECK(db::get<std::string>(row, "statement") == "15s");
         CHECK(db::get<std::string>(row, "idle") == "15s");
     });
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a migration under a prepared statement does not disturb it")
 {
-    fixture f(1);
-    f.empty.owner().transact([](db::transaction& tx) { tx.exec(insert_item, 1, "one"); });
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1);
+    fixture.empty.owner().transact([](db::transaction& tx) { tx.exec(insert_item, 1, "one"); });
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     constexpr db::statement all{"test.all", "select * from items"};
     const auto columns = [&](db::transaction& tx) { return tx.exec(all).columns(); };
-    CHECK(transact(f.loop, pool, columns) == 4);
-    f.empty.owner().transact(
+    CHECK(transact(fixture.loop, pool, columns) == 4);
+    fixture.empty.owner().transact(
         [](db::transaction& tx) { tx.exec_script("alter table items add column colour text"); });
-    CHECK(transact(f.loop, pool, columns) == 5);
-    stop(f.loop, pool);
+    CHECK(transact(fixture.loop, pool, columns) == 5);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("two texts under one statement name both run as written")
 {
-    fixture f(1);
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto value = [&](std::string sql) {
-        return transact(f.loop, pool, [sql](db::transaction& tx) {
+        return transact(fixture.loop, pool, [sql](db::transaction& tx) {
             return db::get<int>(tx.exec(db::statement{"test.same", sql})[0], "v");
         });
     };
     CHECK(value("select 1 as v") == 1);
     CHECK(value("select 2 as v") == 2);
     CHECK(value("select 1 as v") == 1);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("waking happens after COMMIT and only then")
 {
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     std::atomic<int> woken{0};
     std::atomic<std::int64_t> seen{-1};
     pool.on_commit("topic", [&] {
-        seen = f.item_count();
+        seen = fixture.item_count();
         ++woken;
     });
-    transact(f.loop, pool, [](db::transaction& tx) {
+    transact(fixture.loop, pool, [](db::transaction& tx) {
         tx.exec(insert_item, 1, "one");
         tx.wake_after_commit("topic");
         tx.wake_after_commit("topic");
@@ -165,9 +167,9 @@ TEST_CASE("waking happens after COMMIT and only then")
         tx.wake_after_commit("topic");
         throw std::runtime_error("no");
     };
-    CHECK_THROWS(transact(f.loop, pool, fails));
+    CHECK_THROWS(transact(fixture.loop, pool, fails));
     CHECK(woken == 1);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a statement that runs into its time limit is in the metrics and in the slow log, as a slow one is")
@@ -176,12 +178,13 @@ TEST_CASE("a statement that runs into its time limit is in the metrics and in th
     constexpr db::statement slow{"test.slow", "select pg_sleep(0.3)"};
     constexpr db::statement endless{"test.endless", "select pg_sleep(60)"};
 
-    fixture f(1, 3s);
-    db::pool pool(f.loop.get_executor(), f.options);
-    transact(f.loop, pool, [&](db::transaction& tx) { tx.exec(slow); });
+    fixture fixture(1, 3s);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
+    transact(fixture.loop, pool, [&](db::transaction& tx) { tx.exec(slow); });
     // Callers treat this timeout like a database outage.
-    CHECK_THROWS_AS(transact(f.loop, pool, [&](db::transaction& tx) { tx.exec(endless); }), db::unavailable);
-    stop(f.loop, pool);
+    CHECK_THROWS_AS(
+        transact(fixture.loop, pool, [&](db::transaction& tx) { tx.exec(endless); }), db::unavailable);
+    stop(fixture.loop, pool);
 
     const auto shown = metrics::render_prometheus();
     CHECK_THAT(shown, Catch::Contains("coursegate_db_query_seconds_count{query=\"test.slow\"} 1"));
@@ -192,10 +195,10 @@ TEST_CASE("a statement that runs into its time limit is in the metrics and in th
 
 TEST_CASE("bodies run beside each other on as many connections as set, the rest wait")
 {
-    fixture f(3);
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(3);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     std::atomic<int> now{0}, peak{0}, ended{0};
-    const auto one = [&]() -> async::task<void> {
+    const auto run_one = [&]() -> async::task<void> {
         co_await pool.transact([&](db::transaction&) {
             const int n = ++now;
             int seen = peak;
@@ -207,51 +210,51 @@ TEST_CASE("bodies run beside each other on as many connections as set, the rest 
         ++ended;
     };
     for (int i = 0; i < 9; ++i)
-        boost::asio::co_spawn(f.loop, one(), boost::asio::detached);
-    testkit::run(f.loop, [&] { return testkit::eventually_async(20s, [&] { return ended == 9; }); });
+        boost::asio::co_spawn(fixture.loop, run_one(), boost::asio::detached);
+    testkit::run(fixture.loop, [&] { return testkit::eventually_async(20s, [&] { return ended == 9; }); });
     CHECK(ended == 9);
     CHECK(peak == 3);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("stopping lets what was queued finish and refuses the rest")
 {
-    fixture f(1);
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     std::atomic<int> ended{0};
-    const auto one = [&](int id) -> async::task<void> {
+    const auto run_one = [&](int id) -> async::task<void> {
         co_await pool.transact([id](db::transaction& tx) { tx.exec(insert_item, id, std::to_string(id)); });
         ++ended;
     };
     for (int i = 0; i < 20; ++i)
-        boost::asio::co_spawn(f.loop, one(i), boost::asio::detached);
-    testkit::run(f.loop, [&]() -> async::task<void> {
+        boost::asio::co_spawn(fixture.loop, run_one(i), boost::asio::detached);
+    testkit::run(fixture.loop, [&]() -> async::task<void> {
         co_await testkit::yield();
         co_await pool.stop();
         co_await pool.stop();
     });
-    CHECK(f.item_count() == 20);
-    testkit::run(f.loop, [&] { return testkit::eventually_async(20s, [&] { return ended == 20; }); });
+    CHECK(fixture.item_count() == 20);
+    testkit::run(fixture.loop, [&] { return testkit::eventually_async(20s, [&] { return ended == 20; }); });
     CHECK(ended == 20);
     const auto nothing = [](db::transaction&) {};
-    CHECK_THROWS_AS(transact(f.loop, pool, nothing), db::unavailable);
+    CHECK_THROWS_AS(transact(fixture.loop, pool, nothing), db::unavailable);
 }
 
 TEST_CASE("a pool may be destroyed without having been started or stopped")
 {
-    fixture f;
+    fixture fixture;
     {
-        db::pool unused(f.loop.get_executor(), f.options);
+        db::pool unused(fixture.loop.get_executor(), fixture.options);
     }
-    db::pool used(f.loop.get_executor(), f.options);
-    transact(f.loop, used, [](db::transaction& tx) { tx.exec(insert_item, 1, "one"); });
-    CHECK(f.item_count() == 1);
+    db::pool used(fixture.loop.get_executor(), fixture.options);
+    transact(fixture.loop, used, [](db::transaction& tx) { tx.exec(insert_item, 1, "one"); });
+    CHECK(fixture.item_count() == 1);
 }
 
 TEST_CASE("values come back as they were sent")
 {
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     constexpr db::statement echo{"test.echo", R"(
     select $1::boolean as b, $2::bigint as i, $3::double precision as d, $4::text as t, $5::uuid as u,
       $6::timestamptz as at, $7::bigint[] as ids, $8::text[] as names, $9::bytea as raw, $10::text as missing,
@@ -264,7 +267,7 @@ TEST_CASE("values come back as they were sent")
         raw += static_cast<char>(i);
     const std::vector<std::int64_t> ids{1, -9223372036854775807, 3};
     const std::vector<std::string> names{"", "NULL", "null", "a,b", "{}", "\"\\\"", " spaced ", text};
-    transact(f.loop, pool, [&](db::transaction& tx) {
+    transact(fixture.loop, pool, [&](db::transaction& tx) {
         const auto row = tx.exec(echo, true, std::int64_t{1} << 62, 0.1 + 0.2, text, id, at, ids, names,
             db::bytea_param(raw), std::nullopt, base::time_point::max(), std::vector<bool>{true, false},
             std::vector<base::uuid>{id}, db::timestamp_array({at, std::nullopt}))[0];
@@ -287,23 +290,23 @@ TEST_CASE("values come back as they were sent")
         CHECK_THROWS_AS(db::get<base::uuid>(row, "t"), std::logic_error);
     });
     const auto zero = [](db::transaction& tx) { tx.exec(insert_item, 1, std::string("a\0b", 3)); };
-    CHECK_THROWS_AS(transact(f.loop, pool, zero), std::invalid_argument);
-    stop(f.loop, pool);
+    CHECK_THROWS_AS(transact(fixture.loop, pool, zero), std::invalid_argument);
+    stop(fixture.loop, pool);
 }
 
 // 17 s of waiting for limits that are seconds by nature.
 TEST_CASE("an unresponsive server is disconnected after its own timeouts have passed", "[.long]")
 {
-    fixture f(1, 500ms);
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()));
-    db::pool pool(f.loop.get_executor(), f.options);
-    testkit::run(f.loop, [&] { return pool.start(); });
+    fixture fixture(1, 500ms);
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
+    testkit::run(fixture.loop, [&] { return pool.start(); });
     between.pause();
     const auto body = [](db::transaction& tx) { tx.exec(insert_item, 1, "one"); };
-    CHECK_THROWS_AS(testkit::run(f.loop, [&] { return pool.transact(body); }, 40s), db::unavailable);
+    CHECK_THROWS_AS(testkit::run(fixture.loop, [&] { return pool.transact(body); }, 40s), db::unavailable);
     between.resume();
-    transact(f.loop, pool, body);
-    CHECK(f.item_count() == 1);
-    stop(f.loop, pool);
+    transact(fixture.loop, pool, body);
+    CHECK(fixture.item_count() == 1);
+    stop(fixture.loop, pool);
 }

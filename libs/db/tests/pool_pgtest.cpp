@@ -17,13 +17,13 @@ using namespace coursegate::db::tests;
 
 TEST_CASE("a transaction commits and gives its value to the awaiting coroutine's thread")
 {
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
-    testkit::run(f.loop, [&] { return pool.start(); });
+    fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
+    testkit::run(fixture.loop, [&] { return pool.start(); });
     CHECK(pool.check().ok);
 
     std::thread::id inside, after;
-    const auto n = testkit::run(f.loop, [&]() -> async::task<int> {
+    const auto number = testkit::run(fixture.loop, [&]() -> async::task<int> {
         const int value = co_await pool.transact([&](db::transaction& tx) {
             inside = std::this_thread::get_id();
             tx.exec(insert_item, 1, "one");
@@ -32,17 +32,17 @@ TEST_CASE("a transaction commits and gives its value to the awaiting coroutine's
         after = std::this_thread::get_id();
         co_return value;
     });
-    CHECK(n == 42);
+    CHECK(number == 42);
     CHECK(inside != std::this_thread::get_id());
     CHECK(after == std::this_thread::get_id());
-    CHECK(f.item_count() == 1);
-    stop(f.loop, pool);
+    CHECK(fixture.item_count() == 1);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a sweep continues after a row that fails, and stops when a dependency is down")
 {
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     int calls = 0;
     const auto body = [&](db::transaction& tx, const base::uuid&) {
         ++calls;
@@ -53,33 +53,33 @@ TEST_CASE("a sweep continues after a row that fails, and stops when a dependency
             throw base::dependency_down("gone");
     };
     const auto sweep = [&] { return db::transact_each(pool, std::vector<base::uuid>(4), "failed", body); };
-    CHECK_THROWS_AS(testkit::run(f.loop, sweep), base::dependency_down);
+    CHECK_THROWS_AS(testkit::run(fixture.loop, sweep), base::dependency_down);
     CHECK(calls == 3);
-    CHECK(f.item_count() == 1);
-    stop(f.loop, pool);
+    CHECK(fixture.item_count() == 1);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("what the body throws rolls back and reaches the caller")
 {
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto body = [](db::transaction& tx) {
         tx.exec(insert_item, 1, "one");
         throw std::out_of_range("enough");
     };
-    CHECK_THROWS_AS(transact(f.loop, pool, body), std::out_of_range);
-    CHECK(f.item_count() == 0);
+    CHECK_THROWS_AS(transact(fixture.loop, pool, body), std::out_of_range);
+    CHECK(fixture.item_count() == 0);
     CHECK(pool.check().ok);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a violated constraint is named, at the statement and at COMMIT")
 {
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto constraint = [&](const std::string& sql) -> std::string {
         try {
-            transact(f.loop, pool, [&](db::transaction& tx) {
+            transact(fixture.loop, pool, [&](db::transaction& tx) {
                 tx.exec(insert_item, 1, "one");
                 tx.exec(db::statement{"test.any", sql, db::plan_each_call});
             });
@@ -95,12 +95,12 @@ TEST_CASE("a violated constraint is named, at the statement and at COMMIT")
     CHECK(constraint("insert into items (id) values (2)") == "items_name_not_null");
     CHECK(constraint("insert into items (id, name, parent) values (2, 'two', 77)") == "items_parent_fkey");
     CHECK(constraint("set constraints all deferred") == "none");
-    f.empty.owner().transact([](db::transaction& tx) { tx.exec_script("delete from items"); });
+    fixture.empty.owner().transact([](db::transaction& tx) { tx.exec_script("delete from items"); });
     CHECK(constraint("with x as (select set_config('a.b', '', true)) select 1") == "none");
 
     // Deferred: nothing is wrong until COMMIT.
     try {
-        transact(f.loop, pool, [](db::transaction& tx) {
+        transact(fixture.loop, pool, [](db::transaction& tx) {
             tx.exec_script("set constraints all deferred");
             tx.exec_script("insert into items (id, name, parent) values (9, 'nine', 77)");
         });
@@ -109,13 +109,13 @@ TEST_CASE("a violated constraint is named, at the statement and at COMMIT")
     catch (const db::constraint_violation& e) {
         CHECK(e.constraint == "items_parent_fkey");
     }
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("an error that the body swallows is not taken for success")
 {
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto body = [](db::transaction& tx) {
         tx.exec(insert_item, 1, "one");
         try {
@@ -124,22 +124,22 @@ TEST_CASE("an error that the body swallows is not taken for success")
         catch (const db::constraint_violation&) {
         }
     };
-    CHECK_THROWS_AS(transact(f.loop, pool, body), db::constraint_violation);
-    CHECK(f.item_count() == 0);
-    stop(f.loop, pool);
+    CHECK_THROWS_AS(transact(fixture.loop, pool, body), db::constraint_violation);
+    CHECK(fixture.item_count() == 0);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("deferred statements run in their order, and share the outcome of their transaction")
 {
     static constexpr db::statement select_one{"test.select_one", "select 1"};
-    fixture f;
-    auto& session = f.empty.owner();
+    fixture fixture;
+    auto& session = fixture.empty.owner();
     session.transact([](db::transaction& tx) {
         tx.exec_deferred(insert_item, 1, "it's");
         CHECK(tx.exec(db::statement{"test.any_item", "select from items"}).size() == 1);
         tx.exec_deferred(insert_item, 2, "two");
     });
-    CHECK(f.item_count() == 2);
+    CHECK(fixture.item_count() == 2);
 
     const std::function<void(db::transaction&)> endings[] = {[](auto&) {},
         [](auto& tx) { tx.exec(select_one); },
@@ -152,7 +152,7 @@ TEST_CASE("deferred statements run in their order, and share the outcome of thei
             end(tx);
         };
         CHECK_THROWS_AS(session.transact(duplicate), db::constraint_violation);
-        CHECK(f.item_count() == 2);
+        CHECK(fixture.item_count() == 2);
     }
 
     const auto abandon = [](db::transaction& tx) {
@@ -160,7 +160,7 @@ TEST_CASE("deferred statements run in their order, and share the outcome of thei
         throw std::runtime_error("abandoned");
     };
     CHECK_THROWS_WITH(session.transact(abandon), "abandoned");
-    CHECK(f.item_count() == 2);
+    CHECK(fixture.item_count() == 2);
 }
 
 TEST_CASE("a deadlock is retried even if the transaction has waited for long")
@@ -176,12 +176,12 @@ TEST_CASE("a deadlock is retried even if the transaction has waited for long")
 
 TEST_CASE("two transactions that deadlock both succeed")
 {
-    fixture f;
-    f.empty.owner().transact([](db::transaction& tx) {
+    fixture fixture;
+    fixture.empty.owner().transact([](db::transaction& tx) {
         tx.exec(insert_item, 1, "one");
         tx.exec(insert_item, 2, "two");
     });
-    db::pool pool(f.loop.get_executor(), f.options);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     std::barrier both(2);
     std::atomic<int> runs{0}, ended{0};
     const auto touch = [&](std::int64_t first, std::int64_t second) -> async::task<void> {
@@ -198,36 +198,36 @@ TEST_CASE("two transactions that deadlock both succeed")
         });
         ++ended;
     };
-    boost::asio::co_spawn(f.loop, touch(1, 2), boost::asio::detached);
-    boost::asio::co_spawn(f.loop, touch(2, 1), boost::asio::detached);
-    testkit::run(f.loop, [&] { return testkit::eventually_async(20s, [&] { return ended == 2; }); });
+    boost::asio::co_spawn(fixture.loop, touch(1, 2), boost::asio::detached);
+    boost::asio::co_spawn(fixture.loop, touch(2, 1), boost::asio::detached);
+    testkit::run(fixture.loop, [&] { return testkit::eventually_async(20s, [&] { return ended == 2; }); });
     CHECK(ended == 2);
     CHECK(runs == 3); // one of them had to begin again
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a connection lost before COMMIT is replaced and the body runs again, once in effect")
 {
-    fixture f;
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()));
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     int runs = 0;
-    transact(f.loop, pool, [&](db::transaction& tx) {
+    transact(fixture.loop, pool, [&](db::transaction& tx) {
         tx.exec(insert_item, 1, "one");
         if (++runs == 1)
             between.reset_connections();
         tx.exec(insert_item, 2, "two");
     });
     CHECK(runs == 2);
-    CHECK(f.item_count() == 2);
+    CHECK(fixture.item_count() == 2);
 
     // Idle connections that died unseen (a restarted server) cost nothing either.
     between.reset_connections();
-    transact(f.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 3, "three"); });
-    CHECK(f.item_count() == 3);
+    transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 3, "three"); });
+    CHECK(fixture.item_count() == 3);
     CHECK(pool.check().ok);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("lookups by key are planned once, and later statements as usual", "[by_key]")
@@ -238,9 +238,9 @@ TEST_CASE("lookups by key are planned once, and later statements as usual", "[by
         select custom_plans, (select count(*) from pg_settings where setting <> reset_val
             and category like 'Query Tuning%' and (name, setting) <> ('jit', 'off')) as changed_settings
         from pg_prepared_statements where name = 'test.look_up')"};
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
-    transact(f.loop, pool, [](db::transaction& tx) {
+    fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
+    transact(fixture.loop, pool, [](db::transaction& tx) {
         const auto found = db::exec_by_key(
             tx, "test.by_key", {{insert_item, {1, "one"}}, {look_up, {std::vector<std::int64_t>{1}}}});
         REQUIRE(found.size() == 2);
@@ -249,7 +249,7 @@ TEST_CASE("lookups by key are planned once, and later statements as usual", "[by
         CHECK(db::get<int>(after[0], "custom_plans") == 0);
         CHECK(db::get<int>(after[0], "changed_settings") == 0);
     });
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a lookup by key is planned again after it has been slow")
@@ -272,12 +272,12 @@ TEST_CASE("a lookup by key is planned again after it has been slow")
 
 TEST_CASE("pipelined statements return results in order, and fail as they do alone")
 {
-    fixture f;
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()));
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture;
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     int runs = 0;
-    transact(f.loop, pool, [&](db::transaction& tx) {
+    transact(fixture.loop, pool, [&](db::transaction& tx) {
         tx.exec(count_items);
         if (++runs == 1)
             between.reset_connections();
@@ -291,12 +291,12 @@ TEST_CASE("pipelined statements return results in order, and fail as they do alo
     });
     CHECK(runs == 2);
     constexpr db::statement find{"test.find", "select name from items where id = $1"};
-    transact(f.loop, pool, [&](db::transaction& tx) {
+    transact(fixture.loop, pool, [&](db::transaction& tx) {
         CHECK(db::get<std::string>(tx.exec(find, 1)[0], "name") == "it's \\ \"one\"");
     });
 
     try {
-        transact(f.loop, pool, [](db::transaction& tx) {
+        transact(fixture.loop, pool, [](db::transaction& tx) {
             tx.exec_batch("test.together",
                 {{insert_item, {3, "three"}}, {insert_item, {2, "again"}}, {insert_item, {4, "four"}}});
         });
@@ -305,49 +305,49 @@ TEST_CASE("pipelined statements return results in order, and fail as they do alo
     catch (const db::constraint_violation& e) {
         CHECK(e.constraint == "items_pkey");
     }
-    CHECK(f.item_count() == 2);
-    stop(f.loop, pool);
+    CHECK(fixture.item_count() == 2);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a backend ended by the administrator does not lose or repeat anything")
 {
-    fixture f(1);
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     constexpr db::statement my_pid{"test.pid", "select pg_backend_pid() as pid"};
     constexpr db::statement end{"test.end", "select pg_terminate_backend($1)"};
     int runs = 0;
-    transact(f.loop, pool, [&](db::transaction& tx) {
+    transact(fixture.loop, pool, [&](db::transaction& tx) {
         tx.exec(insert_item, 1, "one");
         if (++runs == 1) {
             const auto pid = db::get<int>(tx.exec(my_pid)[0], "pid");
-            f.empty.owner().transact([&](db::transaction& other) { other.exec(end, pid); });
+            fixture.empty.owner().transact([&](db::transaction& other) { other.exec(end, pid); });
         }
         tx.exec(insert_item, 2, "two");
     });
     CHECK(runs == 2);
-    CHECK(f.item_count() == 2);
-    stop(f.loop, pool);
+    CHECK(fixture.item_count() == 2);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
 {
-    fixture f(1);
-    f.empty.owner().transact([](db::transaction& tx) {
+    fixture fixture(1);
+    fixture.empty.owner().transact([](db::transaction& tx) {
         tx.exec_script(R"(
     create function wait_at_commit() returns trigger language plpgsql as
       $$ begin perform pg_advisory_xact_lock(1); return null; end $$;
     create constraint trigger wait after insert on items deferrable initially deferred
       for each row execute function wait_at_commit())");
     });
-    f.empty.owner().execute_plain("select pg_advisory_lock(1)");
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()));
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture.empty.owner().execute_plain("select pg_advisory_lock(1)");
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     std::atomic<int> runs{0};
     std::thread cutter;
     bool was_committing = false;
     try {
-        transact(f.loop, pool, [&](db::transaction& tx) {
+        transact(fixture.loop, pool, [&](db::transaction& tx) {
             ++runs;
             tx.exec(insert_item, 1, "one");
             cutter = std::thread([&] {
@@ -356,7 +356,7 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
     select exists (select from pg_stat_activity where application_name = 'pool_pgtest' and query = 'commit'
         and wait_event = 'advisory') as yes)"};
                 was_committing = testkit::eventually(10s, [&] {
-                    return f.empty.owner().transact([&](db::transaction& other) {
+                    return fixture.empty.owner().transact([&](db::transaction& other) {
                         return db::get<bool>(other.exec(committing)[0], "yes");
                     });
                 });
@@ -372,57 +372,59 @@ TEST_CASE("a connection lost during COMMIT is in doubt and never retried")
     CHECK(was_committing);
     CHECK(runs == 1);
     CHECK_FALSE(pool.check().ok);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("an asynchronous commit affects only one transaction")
 {
-    fixture f(1); // one connection: all see its settings
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1); // one connection: all see its settings
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     constexpr db::statement waits{"test.waits", "select current_setting('synchronous_commit') as how"};
     const auto how = [&](const std::function<void(db::transaction&)>& first) {
         auto body = [&](db::transaction& tx) {
             first(tx);
             return db::get<std::string>(tx.exec(waits)[0], "how");
         };
-        return testkit::run(f.loop, [&] { return pool.transact(body); });
+        return testkit::run(fixture.loop, [&] { return pool.transact(body); });
     };
     CHECK(how([](db::transaction& tx) { tx.exec_script("set synchronous_commit = on"); }) == "on");
     CHECK(how([](db::transaction& tx) { tx.commit_asynchronously(); }) == "off");
     CHECK(how([](db::transaction&) {}) == "on");
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("the statements of a snapshot see one moment, and none may write")
 {
-    fixture f(1);
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto counted = [&](auto& how) {
         auto body = [&](db::transaction& tx) {
             const auto before = db::get<int>(tx.exec(count_items)[0], "n");
-            f.empty.owner().transact(
+            fixture.empty.owner().transact(
                 [&](db::transaction& other) { other.exec(insert_item, before + 1, std::to_string(before)); });
             return std::pair(before, db::get<int>(tx.exec(count_items)[0], "n"));
         };
-        return testkit::run(f.loop, [&] { return how(body); });
+        return testkit::run(fixture.loop, [&] { return how(body); });
     };
     auto snapshot = [&](auto body) { return pool.snapshot(body); };
     auto usual = [&](auto body) { return pool.transact(body); };
     CHECK(counted(snapshot) == std::pair(0, 0));
     CHECK(counted(usual) == std::pair(1, 2)); // which is what a snapshot is for
     const auto write = [](db::transaction& tx) { return tx.exec(insert_item, 9, "nine").size(); };
-    CHECK_THROWS_AS(testkit::run(f.loop, [&] { return pool.snapshot(write); }), std::logic_error);
-    CHECK(f.item_count() == 2);
-    stop(f.loop, pool);
+    CHECK_THROWS_AS(testkit::run(fixture.loop, [&] { return pool.snapshot(write); }), std::logic_error);
+    CHECK(fixture.item_count() == 2);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("autocommit commits one statement and rejects a second")
 {
-    fixture f(1);
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1);
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     bool woken = false;
     pool.on_commit("items", [&] { woken = true; });
-    const auto alone = [&](auto body) { return testkit::run(f.loop, [&] { return pool.autocommit(body); }); };
+    const auto alone = [&](auto body) {
+        return testkit::run(fixture.loop, [&] { return pool.autocommit(body); });
+    };
 
     const auto written = alone([](db::transaction& tx) {
         tx.wake_after_commit("items");
@@ -430,7 +432,7 @@ TEST_CASE("autocommit commits one statement and rejects a second")
     });
     CHECK(written == 1);
     CHECK(woken);
-    CHECK(f.item_count() == 1);
+    CHECK(fixture.item_count() == 1);
     CHECK_THROWS_AS(alone([](db::transaction& tx) { return tx.exec(insert_item, 1, "again").size(); }),
         db::constraint_violation);
     const auto two = [](db::transaction& tx) {
@@ -438,30 +440,32 @@ TEST_CASE("autocommit commits one statement and rejects a second")
         return tx.exec(insert_item, 3, "three").size();
     };
     CHECK_THROWS_AS(alone(two), std::logic_error);
-    CHECK(f.item_count() == 2); // the first had committed
+    CHECK(fixture.item_count() == 2); // the first had committed
     const auto two_reads = [](db::transaction& tx) {
         constexpr db::statement select_items{"test.select_items", "select from items"};
         return tx.exec(select_items).size() + tx.exec(select_items).size();
     };
-    CHECK(testkit::run(f.loop, [&] { return pool.read_once(two_reads); }) == 4);
+    CHECK(testkit::run(fixture.loop, [&] { return pool.read_once(two_reads); }) == 4);
     CHECK(pool.check().ok);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("a connection lost during autocommit is in doubt; one that died earlier is replaced")
 {
-    fixture f(1);
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()));
-    db::pool pool(f.loop.get_executor(), f.options);
-    const auto alone = [&](auto body) { return testkit::run(f.loop, [&] { return pool.autocommit(body); }); };
+    fixture fixture(1);
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
+    const auto alone = [&](auto body) {
+        return testkit::run(fixture.loop, [&] { return pool.autocommit(body); });
+    };
     alone([](db::transaction& tx) { return tx.exec(insert_item, 1, "one").size(); });
 
     between.reset_connections(); // while idle
     alone([](db::transaction& tx) { return tx.exec(insert_item, 2, "two").size(); });
-    CHECK(f.item_count() == 2);
+    CHECK(fixture.item_count() == 2);
 
-    f.empty.owner().execute_plain("select pg_advisory_lock(1)");
+    fixture.empty.owner().execute_plain("select pg_advisory_lock(1)");
     constexpr db::statement insert_slowly{"test.insert_slowly",
         "with w as (select pg_advisory_xact_lock(1)) insert into items select 3, 'three' from w"};
     std::atomic<int> runs{0};
@@ -470,7 +474,7 @@ TEST_CASE("a connection lost during autocommit is in doubt; one that died earlie
     select exists (select from pg_stat_activity where application_name = 'pool_pgtest'
         and wait_event = 'advisory') as yes)"};
         testkit::eventually(10s, [&] {
-            return f.empty.owner().transact(
+            return fixture.empty.owner().transact(
                 [&](db::transaction& other) { return db::get<bool>(other.exec(waits)[0], "yes"); });
         });
         between.reset_connections();
@@ -482,24 +486,24 @@ TEST_CASE("a connection lost during autocommit is in doubt; one that died earlie
         db::in_doubt);
     cutter.join();
     CHECK(runs == 1);
-    stop(f.loop, pool);
+    stop(fixture.loop, pool);
 }
 
 TEST_CASE("read_once retries after a lost connection, and shared instances belong to the pool")
 {
-    fixture f(1);
-    testkit::tcp_proxy between(f.empty.url());
-    f.options.url = base::secret(between.url(f.empty.url()));
-    db::pool pool(f.loop.get_executor(), f.options);
+    fixture fixture(1);
+    testkit::tcp_proxy between(fixture.empty.url());
+    fixture.options.url = base::secret(between.url(fixture.empty.url()));
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     const auto check = [](db::transaction& tx) {
         ++tx.shared_instance<std::atomic<int>>();
         return db::get<int>(tx.exec(count_items)[0], "n");
     };
-    const auto read_once = [&] { return testkit::run(f.loop, [&] { return pool.read_once(check); }); };
+    const auto read_once = [&] { return testkit::run(fixture.loop, [&] { return pool.read_once(check); }); };
     CHECK(read_once() == 0);
     between.reset_connections();
     CHECK(read_once() == 0);
     const auto checks = [](db::transaction& tx) { return tx.shared_instance<std::atomic<int>>().load(); };
-    CHECK(testkit::run(f.loop, [&] { return pool.transact(checks); }) >= 2); // the same one for all
-    stop(f.loop, pool);
+    CHECK(testkit::run(fixture.loop, [&] { return pool.transact(checks); }) >= 2); // the same one for all
+    stop(fixture.loop, pool);
 }

@@ -7,8 +7,8 @@ namespace coursegate::db::tests {
 
 TEST_CASE("a statement is prepared again after a failed attempt, but not after a rollback")
 {
-    fixture f;
-    auto& owner = f.empty.owner();
+    fixture fixture;
+    auto& owner = fixture.empty.owner();
     constexpr db::statement insert_late{"test.insert_late", "insert into late values ($1)"};
     const auto insert_both = [&](int first, int second) {
         owner.transact([&](db::transaction& tx) {
@@ -21,13 +21,13 @@ TEST_CASE("a statement is prepared again after a failed attempt, but not after a
     owner.execute_plain("create table late (id int primary key)");
     CHECK_THROWS_AS(insert_both(1, 1), db::constraint_violation);
     insert_both(1, 2);
-    CHECK(f.item_count() == 1);
+    CHECK(fixture.item_count() == 1);
 }
 
 TEST_CASE("a connection error in reply to COMMIT is in doubt, even if the socket is still open")
 {
-    fixture f;
-    f.empty.owner().execute_plain(R"(
+    fixture fixture;
+    fixture.empty.owner().execute_plain(R"(
     create function fail() returns trigger language plpgsql as 'begin raise connection_failure; end';
     create constraint trigger fail after insert on items deferrable initially deferred
       for each row execute function fail())");
@@ -36,7 +36,7 @@ TEST_CASE("a connection error in reply to COMMIT is in doubt, even if the socket
         ++runs;
         tx.exec(insert_item, 1, "one");
     };
-    CHECK_THROWS_AS(f.empty.owner().transact(body), db::in_doubt);
+    CHECK_THROWS_AS(fixture.empty.owner().transact(body), db::in_doubt);
     CHECK(runs == 1);
 }
 

@@ -47,11 +47,11 @@ TEST_CASE("a missing value is named by table and column")
 
 TEST_CASE("a constraint violation does not quote the row's values")
 {
-    const pqxx::unique_violation e(
+    const pqxx::unique_violation violation(
         "ERROR:  23505: duplicate key value violates unique constraint \"k\"\n"
         "DETAIL:  Key (email)=(a@example.org) already exists.\nCONSTRAINT NAME:  k",
         "insert", "23505");
-    const auto named = db::as_constraint_violation(e);
+    const auto named = db::as_constraint_violation(violation);
     CHECK(named.constraint == "k");
     CHECK(std::string(named.what()).find("example.org") == std::string::npos);
 }
@@ -69,10 +69,10 @@ TEST_CASE("a malformed DATABASE_URL is rejected without showing the password")
     for (const char* url :
         {"postgresql://role:hunter2@host/db?sslmode", "postgrsql://role:hunter2@host/db", "hunter2", ""})
     {
-        db::settings s;
-        s.url = base::secret(url);
+        db::settings settings;
+        settings.url = base::secret(url);
         try {
-            db::connection_string(s);
+            db::connection_string(settings);
             FAIL("accepted: " << url);
         }
         catch (const base::bad_configuration& e) {
@@ -95,18 +95,18 @@ TEST_CASE("an option's wrong value is an invalid setting, and not an outage")
 
 TEST_CASE("connection options keep what the URL says and add the project's")
 {
-    db::settings s;
-    s.url = base::secret("postgresql://role:it's%20a%20pass%5Cword@db.example:6432/"
-                         "coursegate?connect_timeout=9&options=-c%20geqo%3Doff");
-    s.application_name = "stepik-sync";
-    s.search_path = "accounts, catalog";
-    const auto text = db::connection_string(s);
+    db::settings settings;
+    settings.url = base::secret("postgresql://role:it's%20a%20pass%5Cword@db.example:6432/"
+                                "coursegate?connect_timeout=9&options=-c%20geqo%3Doff");
+    settings.application_name = "stepik-sync";
+    settings.search_path = "accounts, catalog";
+    const auto text = db::connection_string(settings);
     CHECK(text.find("connect_timeout='9'") != std::string::npos);
     CHECK(text.find("keepalives_idle='30'") != std::string::npos);
     CHECK(text.find("password='it\\'s a pass\\\\word'") != std::string::npos);
     CHECK(text.find("application_name='stepik-sync'") != std::string::npos);
     CHECK(text.find("options='-c geqo=off'") != std::string::npos);
-    const auto setup = db::session_setup_sql(s);
+    const auto setup = db::session_setup_sql(settings);
     CHECK(setup.find("set statement_timeout = 15000") != std::string::npos);
     CHECK(setup.find("set jit = off") != std::string::npos);
     CHECK(setup.find("set search_path = accounts, catalog") != std::string::npos);

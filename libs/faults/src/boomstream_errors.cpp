@@ -9,7 +9,7 @@
 namespace coursegate::faults {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 enum class remedy
 {
@@ -29,33 +29,33 @@ struct known_error
 constexpr auto known_errors = std::to_array<known_error>({
     // These two are written by the view catalog.missing_videos.
     {{"no boomstream subscription"},
-        say("A video has no Boomstream subscription. Select one in the course settings."), remedy::author},
+        msg("A video has no Boomstream subscription. Select one in the course settings."), remedy::author},
     {{"type of a boomstream subscription"},
-        say("The type of a Boomstream subscription is not known. Select it in the course settings."),
+        msg("The type of a Boomstream subscription is not known. Select it in the course settings."),
         remedy::author},
     // The views access.unconfirmed_calls and catalog.missing_videos have the same fragments.
-    {{"buyer limit", "quota", "tariff"}, say("The limit of the Boomstream plan has been reached."),
+    {{"buyer limit", "quota", "tariff"}, msg("The limit of the Boomstream plan has been reached."),
         remedy::author},
     {{"api key", "apikey", "unauthorized", "application not found", "access denied", "http 401", "http 403"},
-        say("Boomstream does not accept the API key of the course."), remedy::author},
-    {{"media not found", "video not found"}, say("Boomstream cannot find the video in the subscription."),
+        msg("Boomstream does not accept the API key of the course."), remedy::author},
+    {{"media not found", "video not found"}, msg("Boomstream cannot find the video in the subscription."),
         remedy::author},
-    {{"subscription not found"}, say("Boomstream cannot find the subscription."), remedy::author},
+    {{"subscription not found"}, msg("Boomstream cannot find the subscription."), remedy::author},
     {{"buyer not found", "not in boomstream's list"},
-        say("Boomstream cannot find the student’s access code.")},
-    {{"value: email"}, say("Boomstream does not accept the student’s email address.")},
-    {{"parameter", "method not found"}, say("Boomstream did not understand our request."), remedy::author},
-    {{"too many requests", "rate limit"}, say("There are too many requests to Boomstream at the moment."),
+        msg("Boomstream cannot find the student’s access code.")},
+    {{"value: email"}, msg("Boomstream does not accept the student’s email address.")},
+    {{"parameter", "method not found"}, msg("Boomstream did not understand our request."), remedy::author},
+    {{"too many requests", "rate limit"}, msg("There are too many requests to Boomstream at the moment."),
         remedy::wait},
-    {{"http 5", "http 408", "temporar", "internal"}, say("Boomstream is having a temporary problem."),
+    {{"http 5", "http 408", "temporar", "internal"}, msg("Boomstream is having a temporary problem."),
         remedy::wait},
-    {{"different code"}, say("Boomstream returned a different access code from the one sent.")},
+    {{"different code"}, msg("Boomstream returned a different access code from the one sent.")},
     {{"boomstream returned", "boomstream response", "too large"},
-        say("Boomstream sent a response that we cannot read.")},
-    {{"looked for in the list"}, say("We are checking that Boomstream has saved the access code.")},
-    {{"no reason given"}, say("Boomstream rejected the request without giving a reason.")},
+        msg("Boomstream sent a response that we cannot read.")},
+    {{"looked for in the list"}, msg("We are checking that Boomstream has saved the access code.")},
+    {{"no reason given"}, msg("Boomstream rejected the request without giving a reason.")},
     {{"timed out", "timeout", "failed unexpectedly", "too many recent failures"},
-        say("Boomstream is not responding."), remedy::wait},
+        msg("Boomstream is not responding."), remedy::wait},
 });
 
 const known_error* find_known_error(std::string_view message)
@@ -75,13 +75,13 @@ const known_error* find_known_error(std::string_view message)
 texts::phrase describe_boomstream_error(std::string_view message)
 {
     if (message.empty())
-        return {say("Boomstream rejected the request without giving a reason.")};
+        return {msg("Boomstream rejected the request without giving a reason.")};
     if (message.ends_with('.') && texts::catalogue().has(message))
         return {message};
     if (const auto* known = find_known_error(message))
         return {known->sentence, {{"response", std::string(message)}}};
     return {
-        say("Boomstream reported an unfamiliar error: “{message}”."), {{"message", std::string(message)}}};
+        msg("Boomstream reported an unfamiliar error: “{message}”."), {{"message", std::string(message)}}};
 }
 
 bool needs_author(std::string_view boomstream_message)

@@ -10,7 +10,7 @@
 
 namespace coursegate::faults {
 
-BOOST_DESCRIBE_STRUCT(fault, (), (course_id, course_title, user_id, since, n, people, detail, rows))
+BOOST_DESCRIBE_STRUCT(fault, (), (course_id, course_title, user_id, since, item_count, people, detail, rows))
 
 namespace {
 
@@ -18,7 +18,7 @@ namespace {
 // the kinds that are reported for each student. In other kinds the rows of several students are one fault.
 constexpr db::statement select_faults{"faults.select_faults", R"(
     select array_position($1::text[], kind) as ordinal, course_id, course_title,
-      case when kind = any ($5::text[]) then user_id end as user_id, min(since) as since, sum(n)::bigint as n,
+      case when kind = any ($5::text[]) then user_id end as user_id, min(since) as since, sum(n)::bigint as item_count,
       sum(people)::bigint as people, detail, reasons, 1 as rows
     from catalog.v_open_problems
     where kind = any ($2::text[]) or kind = any ($3::text[]) and ($4::bigint[] is null or course_id = any ($4))
@@ -28,7 +28,7 @@ constexpr db::statement select_faults{"faults.select_faults", R"(
 
 constexpr db::statement select_by_course{"faults.select_by_course", R"(
     select array_position($1::text[], kind) as ordinal, course_id, course_title, null::uuid as user_id, min(since) as since,
-      sum(n)::bigint as n,
+      sum(n)::bigint as item_count,
       count(distinct user_id) + coalesce(sum(people) filter (where user_id is null), 0)::bigint as people,
       count(distinct (slice, case when kind = any ($5::text[]) then user_id end, detail, reasons)) as rows,
       coalesce(string_agg(distinct nullif(detail, ''), '; '), '') as detail,
@@ -47,12 +47,12 @@ constexpr std::string_view kinds_with_boomstream_error[] = {
 
 // The `detail` of these kinds is the titles of their lessons, joined by semicolons.
 constexpr std::pair<std::string_view, std::string_view> lesson_headlines[] = {
-    {"video_missing", texts::say("The video of “{lesson}” is missing")},
-    {"video_not_in_subscription", texts::say("The video of “{lesson}” is not in the subscription")},
-    {"video_processing", texts::say("The video of “{lesson}” is still processing")},
-    {"video_not_checked", texts::say("The video of “{lesson}” could not be checked")},
-    {"lesson_without_video", texts::say("“{lesson}” has no video")},
-    {"lesson_disabled", texts::say("Nobody can pass “{lesson}”")},
+    {"video_missing", texts::msg("The video of “{lesson}” is missing")},
+    {"video_not_in_subscription", texts::msg("The video of “{lesson}” is not in the subscription")},
+    {"video_processing", texts::msg("The video of “{lesson}” is still processing")},
+    {"video_not_checked", texts::msg("The video of “{lesson}” could not be checked")},
+    {"lesson_without_video", texts::msg("“{lesson}” has no video")},
+    {"lesson_disabled", texts::msg("Nobody can pass “{lesson}”")},
 };
 
 std::vector<std::string> split_at_semicolons(const std::string& list)
@@ -100,7 +100,7 @@ void identify_shared_keys(db::transaction& tx, std::vector<fault>& all)
                 problem.key_id = db::get<std::int64_t>(row, "first_course_id");
     for (auto& f : all)
         if (std::ranges::count_if(all, [&](const fault& other) { return f.has_same_key(other); }) > 1)
-            f.reasons.emplace_back(texts::say(
+            f.reasons.emplace_back(texts::msg(
                 "Several courses use this key. The person who entered it can change it for all of them at once."));
 }
 
@@ -114,7 +114,7 @@ bool is_visible_in_all_courses(const slices::fault_kind& kind, const readers& wh
 
 template <class... More>
 std::vector<fault> query_visible_faults(
-    db::transaction& tx, const db::statement& statement, const readers& who, More... more)
+    db::transaction& tx, const db::statement& statement, const readers& who, More... extra_params)
 {
     std::vector<std::string> all, everywhere, of_authors, of_students;
     for (const auto& kind : kinds()) {
@@ -128,7 +128,7 @@ std::vector<fault> query_visible_faults(
     }
     std::vector<fault> out;
     for (const auto& row :
-        tx.exec(statement, all, everywhere, of_authors, who.authors_of, of_students, more...))
+        tx.exec(statement, all, everywhere, of_authors, who.authors_of, of_students, extra_params...))
     {
         auto& f = out.emplace_back(db::read<fault>(row));
         f.kind = &kinds().at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1));
@@ -149,12 +149,13 @@ texts::phrase plural_phrase(const std::vector<std::string>& forms, std::int64_t 
 bool fault::is_critical() const
 {
     // A missing video that nobody has earned yet can wait. A fault that blocks a whole course cannot.
-    return kind->is_critical && (kind->extent.empty() || people + n > 0 || is_visible_to(*kind, "operator"));
+    return kind->is_critical &&
+           (kind->extent.empty() || people + item_count > 0 || is_visible_to(*kind, "operator"));
 }
 
 texts::phrase fault::sentence() const
 {
-    return plural_phrase(kind->says, n);
+    return plural_phrase(kind->says, item_count);
 }
 
 texts::phrase fault::headline() const
@@ -174,7 +175,7 @@ std::vector<std::string> fault::lesson_titles() const
 
 texts::phrase fault::impact() const
 {
-    const auto count = people > 0 ? people : n;
+    const auto count = people > 0 ? people : item_count;
     return kind->extent.empty() || count == 0 ? texts::phrase() : plural_phrase(kind->extent, count);
 }
 
@@ -185,7 +186,7 @@ std::vector<texts::phrase> fault::explanation() const
         return out;
     if (std::ranges::count(kinds_with_boomstream_error, kind->name) == 0) {
         const bool has_titles = kind->name.starts_with("playback_") || !lesson_titles().empty();
-        out.push_back(has_titles ? texts::phrase(texts::say("Lessons: {lessons}."), {{"lessons", detail}})
+        out.push_back(has_titles ? texts::phrase(texts::msg("Lessons: {lessons}."), {{"lessons", detail}})
                                  : texts::phrase(detail));
         return out;
     }
@@ -225,7 +226,7 @@ std::vector<fault> merge_by_key(std::vector<fault> all)
             continue;
         }
         first->course_title += ", " + next.course_title;
-        first->n += next.n;
+        first->item_count += next.item_count;
         first->people += next.people;
         add_waiting_students(first->reasons, next.reasons);
     }

@@ -21,28 +21,28 @@ constexpr db::statement select_readiness{"faults.select_readiness", R"(
 
 std::vector<texts::phrase> course_readiness::sentences() const
 {
-    using texts::say;
+    using texts::msg;
     std::vector<texts::phrase> out;
-    out.push_back({say("Earned videos that are ready: {ready} of {total}."),
+    out.push_back({msg("Earned videos that are ready: {ready} of {total}."),
         {{"ready", std::to_string(ready)}, {"total", std::to_string(earned)}}});
     if (overdue > 0)
-        out.push_back({say("Awaited for over five minutes: {count}."), {{"count", std::to_string(overdue)}}});
+        out.push_back({msg("Awaited for over five minutes: {count}."), {{"count", std::to_string(overdue)}}});
     if (queued > 0)
-        out.emplace_back(say("The queue will be done in about {n} minute."),
-            say("The queue will be done in about {n} minutes."), minutes_left);
+        out.emplace_back(msg("The queue will be done in about {n} minute."),
+            msg("The queue will be done in about {n} minutes."), minutes_left);
     if (!are_counts_current)
-        out.push_back({say("These figures are out of date.")});
+        out.push_back({msg("These figures are out of date.")});
     if (students_read_at)
-        out.push_back({say("Students were last read: {when}."), {}, {{"when", *students_read_at}}});
+        out.push_back({msg("Students were last read: {when}."), {}, {{"when", *students_read_at}}});
     else
-        out.push_back({say("Students have not been read yet.")});
+        out.push_back({msg("Students have not been read yet.")});
     if (unchecked_videos > 0)
         out.push_back(
-            {say("Videos not checked yet: {count}."), {{"count", std::to_string(unchecked_videos)}}});
+            {msg("Videos not checked yet: {count}."), {{"count", std::to_string(unchecked_videos)}}});
     if (needs_preview())
-        out.push_back({say("Playback is not confirmed yet.")});
+        out.push_back({msg("Playback is not confirmed yet.")});
     if (player_status == faults::player_status::silent)
-        out.push_back({say("The player sends no reports, so playback is not monitored.")});
+        out.push_back({msg("The player sends no reports, so playback is not monitored.")});
     return out;
 }
 

@@ -128,9 +128,9 @@ struct outcome
 };
 
 // Destinations may use different proxies, so they share no connections.
-std::string pool_key(const url& where, destination to, const std::string& upstream)
+std::string pool_key(const url& target_url, destination destination_kind, const std::string& upstream)
 {
-    return where.origin() + " " + std::to_string(static_cast<int>(to)) + " " + upstream;
+    return target_url.origin() + " " + std::to_string(static_cast<int>(destination_kind)) + " " + upstream;
 }
 
 void release_connection(host& from, const roundtrip& trip)
@@ -173,7 +173,7 @@ struct client::impl
     struct call
     {
         const client_request& request;
-        url where;
+        url target_url;
         time_point deadline;
         std::optional<std::chrono::milliseconds> idle_timeout;
         bool allow_gzip;
@@ -197,9 +197,9 @@ std::shared_ptr<host> client::impl::host_of(const call& outgoing)
     for (auto& [name, known] : hosts)
         known->close_idle();
     const auto& upstream = outgoing.request.upstream;
-    auto& peer = hosts[pool_key(outgoing.where, outgoing.request.destination, upstream)];
+    auto& peer = hosts[pool_key(outgoing.target_url, outgoing.request.destination, upstream)];
     if (!peer)
-        peer = std::make_shared<host>(executor, outgoing.where, upstream, settings);
+        peer = std::make_shared<host>(executor, outgoing.target_url, upstream, settings);
     return peer;
 }
 
@@ -256,7 +256,7 @@ async::task<outcome> client::impl::send_once(
         const timing limits{outgoing.deadline, outgoing.idle_timeout};
         auto trip = std::make_unique<roundtrip>(executor, std::move(connection), limits);
         const bool is_answered = co_await trip->send_request(
-            outgoing.where, outgoing.request, settings.user_agent, outgoing.allow_gzip);
+            outgoing.target_url, outgoing.request, settings.user_agent, outgoing.allow_gzip);
         status = trip->status;
         if (is_answered && into)
             co_await trip->read_full_body(*into);
@@ -283,8 +283,8 @@ async::task<outcome> client::impl::send_once(
             into->reset();
     }
 
-    const std::chrono::duration<double> took = steady_clock::now() - began;
-    peer->record_call_metrics(out.failure ? error_label(*out.failure) : status_class(status), took);
+    const std::chrono::duration<double> elapsed = steady_clock::now() - began;
+    peer->record_call_metrics(out.failure ? error_label(*out.failure) : status_class(status), elapsed);
     attempt->end(circuit_outcome(out.failure, status));
     co_return out;
 }
@@ -340,14 +340,14 @@ client::~client() = default;
 
 namespace {
 
-base::error to_error(const outcome& result, const client_request& request, const url& where)
+base::error to_error(const outcome& result, const client_request& request, const url& target_url)
 {
     // The last attempt's "not sent" is wrong for the whole call if an earlier attempt was sent.
     auto code = *result.failure;
     const auto as_error = base::fail(code, "");
     if (result.may_have_arrived && is_definitely_unsent(as_error))
         code = errc::unknown_outcome;
-    return base::fail(code, request.method + " " + where.authority() + ": " + result.detail);
+    return base::fail(code, request.method + " " + target_url.authority() + ": " + result.detail);
 }
 
 void check_method(const client_request& request)
@@ -374,27 +374,27 @@ async::task<base::result<client_response>> client::follow_redirects(client_reque
 {
     const auto self = impl_;
     check_method(request);
-    auto where = parse_url(request.url);
-    if (!where)
-        co_return where.error();
+    auto target_url = parse_url(request.url);
+    if (!target_url)
+        co_return target_url.error();
 
     const auto deadline = steady_clock::now() + request.deadline;
     bool may_have_arrived = false;
     for (int redirects = 0;; ++redirects) {
         response_buffer reply(request.max_response_bytes, request.truncate_response);
-        const impl::call c{request, *where, deadline, std::nullopt, request.accept_gzip};
+        const impl::call c{request, *target_url, deadline, std::nullopt, request.accept_gzip};
         auto out = co_await self->send_with_retries(c, reply, request.retries);
         out.may_have_arrived = may_have_arrived = may_have_arrived || out.may_have_arrived;
         if (out.failure)
-            co_return to_error(out, request, *where);
+            co_return to_error(out, request, *target_url);
 
         const auto location = reply.headers.get("Location");
         if (is_redirect(reply.status) && location && redirects < request.max_redirects) {
-            auto next = resolve_redirect_url(*where, *location);
+            auto next = resolve_redirect_url(*target_url, *location);
             // Never follow a redirect from https to http (secrets would go out in the clear), nor from http
             // to https unasked.
-            if (next && next->is_tls == where->is_tls) {
-                if (next->host != where->host || next->port != where->port) {
+            if (next && next->is_tls == target_url->is_tls) {
+                if (next->host != target_url->host || next->port != target_url->port) {
                     request.headers.remove("Authorization");
                     request.headers.remove("Cookie");
                 }
@@ -406,7 +406,7 @@ async::task<base::result<client_response>> client::follow_redirects(client_reque
                     request.body.clear();
                     request.headers.remove("Content-Type");
                 }
-                where = std::move(next);
+                target_url = std::move(next);
                 continue;
             }
         }
@@ -423,7 +423,7 @@ struct streaming_response::impl
 {
     std::shared_ptr<host> from;
     std::unique_ptr<roundtrip> trip;
-    std::string asked; // "GET 127.0.0.1:8094", for error messages
+    std::string request_label; // "GET 127.0.0.1:8094", for error messages
 
     ~impl() { release_connection(*from, *trip); }
 };
@@ -438,7 +438,7 @@ async::task<base::result<std::string_view>> streaming_response::read_chunk()
     auto& trip = *impl_->trip;
     const auto bytes = co_await trip.read_body_chunk();
     if (trip.failure)
-        co_return base::fail(*trip.failure, impl_->asked + ": " + trip.detail);
+        co_return base::fail(*trip.failure, impl_->request_label + ": " + trip.detail);
     co_return bytes;
 }
 
@@ -451,18 +451,18 @@ async::task<base::result<streaming_response>> client::open_stream(client_request
 {
     const auto self = impl_;
     check_method(request);
-    const auto where = parse_url(request.url);
-    if (!where)
-        co_return where.error();
-    const impl::call c{request, *where, steady_clock::now() + request.deadline, request.deadline, false};
+    const auto target_url = parse_url(request.url);
+    if (!target_url)
+        co_return target_url.error();
+    const impl::call c{request, *target_url, steady_clock::now() + request.deadline, request.deadline, false};
     const auto from = self->host_of(c);
     auto out = co_await self->send_once(c, from, nullptr);
     if (out.failure)
-        co_return to_error(out, request, *where);
+        co_return to_error(out, request, *target_url);
     auto held = std::make_unique<streaming_response::impl>();
     held->from = from;
     held->trip = std::move(out.opened);
-    held->asked = request.method + " " + where->authority();
+    held->request_label = request.method + " " + target_url->authority();
     streaming_response opened(std::move(held));
     opened.status = opened.impl_->trip->status;
     opened.headers = std::move(opened.impl_->trip->headers);
@@ -476,22 +476,22 @@ async::task<base::result<int>> client::stream(
     if (!reply)
         co_return reply.error();
     // For an error response only the status matters: don't read the body.
-    bool goes_on = reply->status / 100 == 2;
-    while (goes_on) {
+    bool is_success = reply->status / 100 == 2;
+    while (is_success) {
         const auto bytes = co_await reply->read_chunk();
         if (!bytes)
             co_return bytes.error();
-        goes_on = !bytes->empty() && on_chunk(*bytes);
+        is_success = !bytes->empty() && on_chunk(*bytes);
     }
     co_return reply->status;
 }
 
 std::string client::circuit_state(const std::string& url) const
 {
-    const auto where = parse_url(url);
-    if (!where)
+    const auto target_url = parse_url(url);
+    if (!target_url)
         return "closed";
-    const auto known = impl_->hosts.find(pool_key(*where, destination::external, ""));
+    const auto known = impl_->hosts.find(pool_key(*target_url, destination::external, ""));
     return known == impl_->hosts.end() ? "closed" : std::string(known->second->circuit_state());
 }
 

@@ -21,9 +21,10 @@ constexpr std::chrono::seconds dns_cache_ttl{30};
 
 } // namespace
 
-host::host(async::executor ex, const url& where, const std::string& upstream, const client_settings& options)
-    : executor_(std::move(ex)), where_(where), settings_(options),
-      name_(upstream.empty() ? where.authority() : upstream),
+host::host(
+    async::executor ex, const url& target_url, const std::string& upstream, const client_settings& options)
+    : executor_(std::move(ex)), url_(target_url), settings_(options),
+      name_(upstream.empty() ? target_url.authority() : upstream),
       name_in_metrics_(options.metrics_host.empty() ? name_ : options.metrics_host),
       slots_(executor_, std::max<std::size_t>(1, options.connections_per_host)),
       circuit_gauge_(metrics::get_gauge("coursegate_upstream_circuit",
@@ -106,8 +107,8 @@ async::task<std::vector<tcp::endpoint>> host::resolve_addresses(time_point deadl
 {
     const auto self = shared_from_this();
     error_code ec;
-    const auto literal = asio::ip::make_address(where_.host, ec);
-    const auto port = static_cast<std::uint16_t>(std::stoi(where_.port));
+    const auto literal = asio::ip::make_address(url_.host, ec);
+    const auto port = static_cast<std::uint16_t>(std::stoi(url_.port));
     if (!ec)
         co_return std::vector<tcp::endpoint>(1, tcp::endpoint(literal, port));
     if (!addresses_.empty() && steady_clock::now() < addresses_until_)
@@ -118,7 +119,7 @@ async::task<std::vector<tcp::endpoint>> host::resolve_addresses(time_point deadl
     if (!resolving_) {
         resolving_ = true;
         const auto resolver = std::make_shared<tcp::resolver>(executor_);
-        resolver->async_resolve(where_.host, where_.port, tcp::resolver::numeric_service,
+        resolver->async_resolve(url_.host, url_.port, tcp::resolver::numeric_service,
             [self, resolver](error_code failed, const tcp::resolver::results_type& found) {
                 self->resolving_ = false;
                 self->resolve_error_ = failed ? failed.message() : std::string{};
@@ -166,7 +167,7 @@ void host::close_idle()
     }
 }
 
-void host::record_call_metrics(std::string_view outcome, std::chrono::duration<double> took)
+void host::record_call_metrics(std::string_view outcome, std::chrono::duration<double> elapsed)
 {
     auto known = histograms_.find(outcome);
     if (known == histograms_.end()) {
@@ -175,7 +176,7 @@ void host::record_call_metrics(std::string_view outcome, std::chrono::duration<d
             {{"host", name_in_metrics_}, {"outcome", std::string(outcome)}});
         known = histograms_.emplace(std::string(outcome), &latency).first;
     }
-    known->second->observe(took);
+    known->second->observe(elapsed);
 }
 
 } // namespace coursegate::http

@@ -29,7 +29,8 @@ public:
     using time_point = std::chrono::steady_clock::time_point;
 
     // `upstream` as in client_request.
-    host(async::executor ex, const url& where, const std::string& upstream, const client_settings& options);
+    host(async::executor ex, const url& target_url, const std::string& upstream,
+        const client_settings& options);
 
     // The right to use one of connections_per_host. Empty when the deadline came first.
     async::task<async::semaphore::permit> acquire_connection_slot(time_point deadline)
@@ -79,9 +80,9 @@ public:
     void store_idle_connection(std::shared_ptr<transport> link);
     void close_idle();
 
-    void record_call_metrics(std::string_view outcome, std::chrono::duration<double> took);
+    void record_call_metrics(std::string_view outcome, std::chrono::duration<double> elapsed);
 
-    const url& where() const { return where_; }
+    const url& target_url() const { return url_; }
 
 private:
     struct idle_connection
@@ -94,7 +95,7 @@ private:
     void update_circuit_gauge();
 
     async::executor executor_;
-    url where_;
+    url url_;
     client_settings settings_;
     std::string name_;            // in the log
     std::string name_in_metrics_; // a label with few distinct values

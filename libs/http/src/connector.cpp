@@ -65,11 +65,11 @@ async::task<std::vector<connector::path>> connector::proxied_paths(
     std::vector<std::string> names;
     if (settings_.public_addresses_only) {
         const auto checked = co_await direct_paths(target, end, why);
-        for (const auto& one : checked)
-            names.push_back(one.first_hop.address().to_string());
+        for (const auto& address : checked)
+            names.push_back(address.first_hop.address().to_string());
     }
     else
-        names.push_back(target.where().host);
+        names.push_back(target.target_url().host);
     std::vector<path> out;
     if (names.empty())
         co_return out;
@@ -83,7 +83,7 @@ async::task<std::vector<connector::path>> connector::proxied_paths(
 }
 
 async::task<std::string> connector::connect_via(
-    tcp::socket& socket, const path& via, const url& where, host::time_point end) const
+    tcp::socket& socket, const path& via, const url& target_url, host::time_point end) const
 {
     const time_limit limit(executor_, end, [&socket] {
         error_code ignored;
@@ -93,7 +93,7 @@ async::task<std::string> connector::connect_via(
     co_await socket.async_connect(via.first_hop, asio::redirect_error(asio::use_awaitable, ec));
     std::string why = ec ? "could not connect: " + ec.message() : "";
     if (!ec && via.proxy)
-        why = co_await open_tunnel(socket, *via.proxy, via.tunnel_to, where.port);
+        why = co_await open_tunnel(socket, *via.proxy, via.tunnel_to, target_url.port);
     throw_if_cancelled(co_await asio::this_coro::cancellation_state);
     if (limit.has_expired())
         why = "connection timed out";
@@ -105,18 +105,18 @@ async::task<std::string> connector::connect_via(
 }
 
 async::task<std::shared_ptr<transport>> connector::connect(
-    host& target, destination to, host::time_point end, std::string& why)
+    host& target, destination destination_kind, host::time_point end, std::string& why)
 {
-    const auto& where = target.where();
+    const auto& target_url = target.target_url();
     try {
-        if (where.is_tls && !tls_)
+        if (target_url.is_tls && !tls_)
             tls_ = std::make_unique<tls>(settings_);
     }
     catch (const base::bad_configuration& e) {
         why = e.what();
         co_return nullptr;
     }
-    const auto* proxy = proxies_.proxy_for(to, where.host);
+    const auto* proxy = proxies_.proxy_for(destination_kind, target_url.host);
     auto finding = proxy ? proxied_paths(target, *proxy, end, why) : direct_paths(target, end, why);
     const auto paths = co_await std::move(finding);
     std::string handshake_error;
@@ -127,11 +127,11 @@ async::task<std::shared_ptr<transport>> connector::connect(
         // Split the time, so that an unresponsive address leaves time for the remaining addresses.
         const auto share = now + (end - now) / static_cast<long>(paths.size() - i);
         tcp::socket socket(executor_);
-        why = co_await connect_via(socket, paths[i], where, share);
+        why = co_await connect_via(socket, paths[i], target_url, share);
         if (!why.empty())
             continue;
-        const auto link = where.is_tls ? tls_->wrap_in_tls(std::move(socket), where.host)
-                                       : make_plain_transport(std::move(socket));
+        const auto link = target_url.is_tls ? tls_->wrap_in_tls(std::move(socket), target_url.host)
+                                            : make_plain_transport(std::move(socket));
         const time_limit limit(executor_, end, [link] { link->close(); });
         why = co_await link->handshake();
         if (why.empty() && !limit.has_expired())
@@ -149,7 +149,8 @@ async::task<std::shared_ptr<transport>> connector::connect(
         host_of(*proxy).clear_dns_cache();
     // Most callers report only "not sent", which would make an operator blame the service.
     if (why.starts_with(proxy_prefix))
-        log::warning("could not connect through the outbound proxy", {{"host", where.host}, {"detail", why}});
+        log::warning(
+            "could not connect through the outbound proxy", {{"host", target_url.host}, {"detail", why}});
     co_return nullptr;
 }
 

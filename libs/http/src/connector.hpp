@@ -19,7 +19,7 @@ public:
     // Tries each path until `end`. Returns null if none works, with the reason in `why`. No byte of a request
     // has been sent then. Throws operation_aborted when it is cancelled.
     async::task<std::shared_ptr<transport>> connect(
-        host& target, destination to, host::time_point end, std::string& why);
+        host& target, destination destination_kind, host::time_point end, std::string& why);
 
 private:
     struct path
@@ -34,8 +34,8 @@ private:
     async::task<std::vector<path>> proxied_paths(
         host& target, const outbound_proxy& proxy, host::time_point end, std::string& why);
     // Returns "" once `socket` leads to the target, or else the reason.
-    async::task<std::string> connect_via(
-        boost::asio::ip::tcp::socket& socket, const path& via, const url& where, host::time_point end) const;
+    async::task<std::string> connect_via(boost::asio::ip::tcp::socket& socket, const path& via,
+        const url& target_url, host::time_point end) const;
 
     async::executor executor_;
     client_settings settings_;

@@ -64,7 +64,7 @@ struct connection::exchange : std::enable_shared_from_this<exchange>
 
     http::request request;
     std::optional<request_parser> parser;
-    router::match where;
+    router::match match;
     steady_clock::time_point began = steady_clock::now();
     bool keep_alive = false;
     std::optional<response> refusal;  // the server's own error response, not a handler's

@@ -32,19 +32,20 @@ base::result<outbound_proxy> parse_outbound_proxy(std::string_view text)
         credentials = base::secret(base::to_base64(*decoded));
         text.remove_prefix(at + 1);
     }
-    const auto where = parse_url(std::string(scheme) + std::string(text));
-    if (!where)
-        return where.error();
-    if (where->target != "/")
+    const auto proxy_url = parse_url(std::string(scheme) + std::string(text));
+    if (!proxy_url)
+        return proxy_url.error();
+    if (proxy_url->target != "/")
         return base::fail(errc::bad_url, "unexpected text after the port");
-    return outbound_proxy{where->host, where->port, std::move(credentials)};
+    return outbound_proxy{proxy_url->host, proxy_url->port, std::move(credentials)};
 }
 
-const outbound_proxy* outbound_proxies::proxy_for(destination to, std::string_view host_name) const
+const outbound_proxy* outbound_proxies::proxy_for(
+    destination destination_kind, std::string_view host_name) const
 {
-    if (to == destination::internal)
+    if (destination_kind == destination::internal)
         return nullptr;
-    if (to == destination::telegram && telegram)
+    if (destination_kind == destination::telegram && telegram)
         return &*telegram;
     const bool is_bypassed = std::ranges::any_of(bypass,
         [&](const std::string& name) { return host_name == name || host_name.ends_with("." + name); });

@@ -81,20 +81,20 @@ bool connection::reject_large_body(exchange& current)
 
 async::task<void> connection::prepare_body(exchange& current)
 {
-    const auto& wanted = *current.where.found;
+    const auto& matched_route = *current.match.found;
     const auto declared = current.parser->content_length();
-    current.max_body = wanted.body_limit > 0 ? wanted.body_limit : core_->settings.body_limit;
+    current.max_body = matched_route.body_limit > 0 ? matched_route.body_limit : core_->settings.body_limit;
     if (declared.value_or(0) > current.max_body) {
         reject_large_body(current);
         co_return;
     }
     const std::size_t bytes = declared.value_or(current.max_body);
-    if (!wanted.admit || bytes <= unchecked_body)
+    if (!matched_route.admit || bytes <= unchecked_body)
         co_return;
 
     const auto kept = current.shared_from_this();
     const std::function<async::task<void>()> check = [kept, bytes] {
-        return run_body_check(*kept->where.found, kept->request, bytes, kept->admitted);
+        return run_body_check(*kept->match.found, kept->request, bytes, kept->admitted);
     };
     const bool is_answered = co_await run_route_with_deadline(kept, std::chrono::milliseconds(0), check);
     if (!is_answered)
@@ -193,8 +193,8 @@ async::task<bool> connection::read_request(exchange& current)
                     equals_ignore_case(parser.expect, "100-continue"))
                 {
                     std::size_t written = 0;
-                    const write_buffers what = {to_buffer("HTTP/1.1 100 Continue\r\n\r\n"), {}, {}};
-                    if (const auto failed = co_await write_all(socket_, what, written); failed)
+                    const write_buffers buffers = {to_buffer("HTTP/1.1 100 Continue\r\n\r\n"), {}, {}};
+                    if (const auto failed = co_await write_all(socket_, buffers, written); failed)
                         co_return false;
                 }
             }
@@ -245,8 +245,8 @@ bool connection::split_target(exchange& current)
     request.path = std::move(*decoded);
     if (question != std::string_view::npos)
         request.query = query::parse(target.substr(question + 1));
-    current.where = core_->router.find(request.method, path);
-    request.path_parameters = std::move(current.where.parameters);
+    current.match = core_->router.find(request.method, path);
+    request.path_parameters = std::move(current.match.parameters);
     return true;
 }
 
@@ -291,11 +291,11 @@ bool connection::validate_head(exchange& current, bool is_complete)
         return refuse(response::error(400, "malformed_target", "The request has too many query parameters."));
     if (!split_target(current))
         return refuse(response::error(400, "malformed_target", "Malformed request target."));
-    if (!current.where.found && current.where.allow.empty())
+    if (!current.match.found && current.match.allow.empty())
         return refuse(response::error(404, "not_found", "Not found."));
-    if (!current.where.found) {
+    if (!current.match.found) {
         auto no = response::error(405, "method_not_allowed", "Method not allowed: " + request.method + ".");
-        no.headers.set("Allow", current.where.allow);
+        no.headers.set("Allow", current.match.allow);
         return refuse(std::move(no));
     }
     if (!parser.expect.empty() && !equals_ignore_case(parser.expect, "100-continue"))

@@ -97,14 +97,14 @@ bool is_loggable_segment(std::string_view segment)
 
 // The path for the log, without secrets. An unknown path may be a truncated or mistyped path with a secret in
 // it, so only its first word is logged; that word shows what the client wanted.
-std::string redacted_path(const request& incoming, const router::match& where)
+std::string redacted_path(const request& incoming, const router::match& match)
 {
     const auto is_long = [](const auto& parameter) { return parameter.second.size() > max_logged_segment; };
-    if (where.secret)
-        return *where.secret;
-    if (where.found && std::any_of(incoming.path_parameters.begin(), incoming.path_parameters.end(), is_long))
-        return where.found->pattern;
-    if (where.found)
+    if (match.secret)
+        return *match.secret;
+    if (match.found && std::any_of(incoming.path_parameters.begin(), incoming.path_parameters.end(), is_long))
+        return match.found->pattern;
+    if (match.found)
         return incoming.path;
     const auto end = std::min(incoming.path.find('/', 1), incoming.path.size());
     const auto first = incoming.path.substr(0, end);
@@ -117,18 +117,18 @@ std::string redacted_path(const request& incoming, const router::match& where)
 void connection::log_request(const exchange& current, int status, std::size_t bytes)
 {
     const auto took = std::chrono::duration<double>(steady_clock::now() - current.began);
-    core_->record_request_metrics(current.request.method, current.where, status, took);
+    core_->record_request_metrics(current.request.method, current.match, status, took);
     if (!core_->settings.access_log || !log::enabled(log::level::info))
         return;
     const auto& request = current.request;
     const auto network = anonymize_address(request.remote_address.empty() ? peer_ : request.remote_address);
-    const auto path = request.path.empty() ? std::string() : redacted_path(request, current.where);
+    const auto path = request.path.empty() ? std::string() : redacted_path(request, current.match);
     const auto method = request.method.substr(0, 16);
     const auto ms = std::round(took.count() * 1e5) / 100;
     const auto kind = fmt::format(
-        "{} {} {} {}", network, status, method, current.where.found ? current.where.found->pattern : "");
+        "{} {} {} {}", network, status, method, current.match.found ? current.match.found->pattern : "");
     auto& lines = status >= 400 ? core_->refusals : core_->requests;
-    const auto* const message = is_refusal(status, current.where.found != nullptr) ? "refused" : "request";
+    const auto* const message = is_refusal(status, current.match.found != nullptr) ? "refused" : "request";
     if (path.empty()) // the request could not be parsed, so it has no logger
         lines.write(kind, log::logger(), log::level::info, message,
             {{"request_id", request.request_id}, {"network", network}, {"status", status}, {"ms", ms},
@@ -159,9 +159,9 @@ async::task<bool> connection::send_response(exchange& current, response& reply)
     std::string_view body = bodiless ? std::string_view{} : std::string_view(reply.body);
     if (reply.abort == abort_kind::truncated)
         body = body.substr(0, body.size() / 2);
-    const write_buffers what = {to_buffer(top), to_buffer(body), {}};
+    const write_buffers buffers = {to_buffer(top), to_buffer(body), {}};
     std::size_t written = 0;
-    const auto ec = co_await write_all(socket_, what, written);
+    const auto ec = co_await write_all(socket_, buffers, written);
     log_request(current, reply.status, written > top.size() ? written - top.size() : 0);
     if (ec || reply.abort == abort_kind::truncated)
         socket_.close(ignored);

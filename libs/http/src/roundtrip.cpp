@@ -47,18 +47,18 @@ private:
 };
 
 std::string format_request_head(
-    const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip)
+    const url& target_url, const client_request& request, const std::string& user_agent, bool allow_gzip)
 {
     std::string out;
-    out.reserve(512 + where.target.size());
-    fmt::format_to(std::back_inserter(out), "{} {} HTTP/1.1\r\nHost: {}\r\n", request.method, where.target,
-        where.authority());
-    const auto unless_given = [&](std::string_view name, std::string_view value) {
+    out.reserve(512 + target_url.target.size());
+    fmt::format_to(std::back_inserter(out), "{} {} HTTP/1.1\r\nHost: {}\r\n", request.method,
+        target_url.target, target_url.authority());
+    const auto add_default_header = [&](std::string_view name, std::string_view value) {
         if (!request.headers.has(name))
             fmt::format_to(std::back_inserter(out), "{}: {}\r\n", name, value);
     };
-    unless_given("User-Agent", user_agent);
-    unless_given("Accept", "*/*");
+    add_default_header("User-Agent", user_agent);
+    add_default_header("Accept", "*/*");
     fmt::format_to(std::back_inserter(out), "Accept-Encoding: {}\r\n", allow_gzip ? "gzip" : "identity");
     for (const auto& [name, value] : request.headers.all()) {
         // The client sets these headers itself, because it controls the framing and the destination.
@@ -111,21 +111,21 @@ void roundtrip::cancel()
     connection->close();
 }
 
-void roundtrip::fail(errc why, std::string what)
+void roundtrip::fail(errc why, std::string message)
 {
     failure = why;
-    detail = std::move(what);
+    detail = std::move(message);
 }
 
-void roundtrip::fail_connection_lost(const error_code& ec, const char* when)
+void roundtrip::fail_connection_lost(const error_code& ec, const char* phase)
 {
     const bool has_cut = reading_->deadline.has_expired();
     if (ec == asio::error::operation_aborted && !has_cut && !is_cancelled_)
         throw boost::system::system_error(ec); // cancellation is an exception, not an outcome of the request
     overdue = has_cut;
     const auto why = request_started ? errc::unknown_outcome : overdue ? errc::deadline : errc::not_sent;
-    fail(why, overdue ? fmt::format("deadline exceeded {}", when)
-                      : fmt::format("the connection was lost {} ({})", when, ec.message()));
+    fail(why, overdue ? fmt::format("deadline exceeded {}", phase)
+                      : fmt::format("the connection was lost {} ({})", phase, ec.message()));
 }
 
 void roundtrip::end()
@@ -135,12 +135,12 @@ void roundtrip::end()
 }
 
 async::task<bool> roundtrip::write_request(
-    const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip)
+    const url& target_url, const client_request& request, const std::string& user_agent, bool allow_gzip)
 {
-    const auto top = format_request_head(where, request, user_agent, allow_gzip);
-    const write_buffers what = {to_buffer(top), to_buffer(request.body), {}};
+    const auto top = format_request_head(target_url, request, user_agent, allow_gzip);
+    const write_buffers buffers = {to_buffer(top), to_buffer(request.body), {}};
     std::size_t written = 0;
-    const auto ec = co_await connection->write(what, written);
+    const auto ec = co_await connection->write(buffers, written);
     request_started = written > 0;
     if (ec)
         fail_connection_lost(ec, "while sending the request");
@@ -186,23 +186,23 @@ bool roundtrip::parse_buffered()
 }
 
 async::task<bool> roundtrip::send_request(
-    const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip)
+    const url& target_url, const client_request& request, const std::string& user_agent, bool allow_gzip)
 {
     auto& reading = *reading_;
-    bool goes_on = co_await write_request(where, request, user_agent, allow_gzip);
+    bool can_continue = co_await write_request(target_url, request, user_agent, allow_gzip);
     const auto begin = [&] {
         headers = {};
         reading.parser.emplace(status, headers);
         reading.parser->skip(request.method == "HEAD");
     };
     begin();
-    while (goes_on) {
+    while (can_continue) {
         const bool has_parsed = parse_buffered();
         if (failure)
             co_return false;
         if (!reading.parser->is_header_done()) {
             if (!has_parsed)
-                goes_on = co_await read_more();
+                can_continue = co_await read_more();
             continue;
         }
         if (status == 101) {
@@ -229,14 +229,14 @@ async::task<std::string_view> roundtrip::read_body_chunk()
     if (limits_.idle_timeout)
         reading.deadline.move_deadline(steady_clock::now() + *limits_.idle_timeout);
     reading.parser->chunk = {};
-    bool goes_on = !failure;
-    while (goes_on && !reading.has_ended && reading.parser->chunk.empty()) {
+    bool can_continue = !failure;
+    while (can_continue && !reading.has_ended && reading.parser->chunk.empty()) {
         const bool has_parsed = parse_buffered();
         if (reading.parser->is_done())
             end();
         else if (!has_parsed && !failure)
-            goes_on = co_await read_more();
-        goes_on = goes_on && !failure;
+            can_continue = co_await read_more();
+        can_continue = can_continue && !failure;
     }
     if (limits_.idle_timeout)
         reading.deadline.suspend();
@@ -247,19 +247,19 @@ async::task<std::string_view> roundtrip::read_body_chunk()
 async::task<void> roundtrip::read_socket_into_body(std::string& body)
 {
     auto& reading = *reading_;
-    const auto wanted = static_cast<std::size_t>(*reading.parser->content_length());
-    auto filled = std::min(wanted, reading.buffer.size());
+    const auto content_length = static_cast<std::size_t>(*reading.parser->content_length());
+    auto filled = std::min(content_length, reading.buffer.size());
     body.assign(static_cast<const char*>(reading.buffer.data().data()), filled);
     reading.buffer.consume(filled);
     // resize() zero-fills, so grow only when the string is full, however little each read returns. Don't grow
     // to the full length at once, because the server may never send that much.
-    while (filled < wanted) {
+    while (filled < content_length) {
         if (filled == body.size())
-            body.resize(filled + std::min(wanted - filled, direct_read_size));
+            body.resize(filled + std::min(content_length - filled, direct_read_size));
         const asio::mutable_buffer space(body.data() + filled, body.size() - filled);
         error_code ec;
         filled += co_await connection->read_some(space, ec);
-        if (ec && filled < wanted) {
+        if (ec && filled < content_length) {
             body.resize(filled);
             fail_connection_lost(ec, "before the response was complete");
             co_return;

@@ -33,7 +33,7 @@ public:
 
     // Sends the request and reads the head of its response. False: it failed.
     async::task<bool> send_request(
-        const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip);
+        const url& target_url, const client_request& request, const std::string& user_agent, bool allow_gzip);
     // The next chunk of the body, valid until the next call. Empty at the end of the body, or after a failure.
     async::task<std::string_view> read_body_chunk();
     // All of the body, as far as `into` takes it.
@@ -59,12 +59,12 @@ private:
     struct read_state;
 
     async::task<bool> write_request(
-        const url& where, const client_request& request, const std::string& user_agent, bool allow_gzip);
+        const url& target_url, const client_request& request, const std::string& user_agent, bool allow_gzip);
     async::task<bool> read_more();
     async::task<void> read_socket_into_body(std::string& body);
     bool parse_buffered(); // parses the buffered bytes; false: more are needed, or parsing failed
-    void fail(errc why, std::string what);
-    void fail_connection_lost(const boost::system::error_code& ec, const char* when);
+    void fail(errc why, std::string message);
+    void fail_connection_lost(const boost::system::error_code& ec, const char* phase);
     void end();
 
     timing limits_;

@@ -52,14 +52,14 @@ server_core::server_core(async::executor ex, server_settings options, std::vecto
                          std::string(default_content_security_policy) + "\r\n";
 }
 
-void server_core::warn_about_proxy(const std::string& peer, const std::string& noted)
+void server_core::warn_about_proxy(const std::string& peer, const std::string& forwarded)
 {
     const auto now = std::chrono::steady_clock::now();
     if (now < next_warning_at_)
         return;
     next_warning_at_ = now + proxy_warning_interval;
     log::warning("proxy does not forward client IP addresses: all its clients are treated as one",
-        {{"server", settings.metrics_name}, {"proxy", peer}, {"noted", noted.substr(0, 100)}});
+        {{"server", settings.metrics_name}, {"proxy", peer}, {"noted", forwarded.substr(0, 100)}});
 }
 
 // Above the limit of open files run_accept_loop() itself would fail, and no client could be told to retry.
@@ -96,10 +96,10 @@ const std::string& server_core::cached_date_header()
 }
 
 void server_core::record_request_metrics(
-    std::string_view method, const router::match& where, int status, std::chrono::duration<double> took)
+    std::string_view method, const router::match& match, int status, std::chrono::duration<double> elapsed)
 {
     const auto known = std::find(methods.begin(), methods.end() - 1, method);
-    const auto route_key = where.found ? where.index + 1 : 0;
+    const auto route_key = match.found ? match.index + 1 : 0;
     const auto key = (static_cast<std::uint64_t>(route_key) << 32) |
                      (static_cast<std::uint64_t>(known - methods.begin()) << 16) |
                      static_cast<std::uint64_t>(status);
@@ -108,8 +108,8 @@ void server_core::record_request_metrics(
         histogram = &metrics::get_histogram("coursegate_http_requests_seconds",
             "Request duration, from the first request byte to the last response byte.",
             {{"server", settings.metrics_name}, {"method", *known},
-                {"route", where.found ? where.found->pattern : "none"}, {"status", std::to_string(status)}});
-    histogram->observe(took);
+                {"route", match.found ? match.found->pattern : "none"}, {"status", std::to_string(status)}});
+    histogram->observe(elapsed);
 }
 
 // One machine or network must not use up the connections of all other clients. Nor must a few together, so the
@@ -228,13 +228,14 @@ async::task<void> server::start()
 {
     const auto core = impl_->core;
     const auto& options = core->settings;
-    const auto where =
+    const auto listen_address =
         (options.host.find(':') == std::string::npos ? options.host : "[" + options.host + "]") + ":" +
         std::to_string(options.port);
     const auto refuse = [&](const std::string& why) {
         error_code ignored;
         core->acceptor.close(ignored);
-        throw base::bad_configuration("could not listen on " + where + " (" + options.set_by + "): " + why);
+        throw base::bad_configuration(
+            "could not listen on " + listen_address + " (" + options.set_by + "): " + why);
     };
 
     if (options.port < 0 || options.port > 65535)

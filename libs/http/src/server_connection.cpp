@@ -138,7 +138,7 @@ async::task<void> connection::serve()
         if (current->refusal && !current->is_refusal_rendered &&
             (current->parser->is_done() || refused_as == 413) && core_->settings.render_error)
             core_->settings.render_error(current->request, *current->refusal);
-        if (refused_as == 404 && !current->where.found && current->parser->is_done() &&
+        if (refused_as == 404 && !current->match.found && current->parser->is_done() &&
             core_->settings.render_not_found)
             co_await core_->settings.render_not_found(current->request, *current->refusal);
         if (current->refusal)
@@ -174,13 +174,13 @@ response internal_error()
 async::task<void> connection::handle_request(std::shared_ptr<exchange> current)
 {
     const std::function<async::task<void>()> body = [current] {
-        return call_handler(*current->where.found, current->request, current->reply);
+        return call_handler(*current->match.found, current->request, current->reply);
     };
-    const bool is_answered = co_await run_route_with_deadline(current, current->where.found->deadline, body);
+    const bool is_answered = co_await run_route_with_deadline(current, current->match.found->deadline, body);
     if (!is_answered || (current->reply.status >= 200 && current->reply.status <= 599))
         co_return;
     current->request.log.error("handler returned an invalid status code",
-        {{"route", current->where.found->pattern}, {"status", current->reply.status}});
+        {{"route", current->match.found->pattern}, {"status", current->reply.status}});
     current->refusal = internal_error();
 }
 
@@ -201,7 +201,7 @@ async::task<bool> connection::run_route_with_deadline(std::shared_ptr<exchange> 
         // The handler continues (or unwinds) on its own copy of the request; its late response is discarded.
         current->cancel.emit(asio::cancellation_type::terminal);
         log.error("handler exceeded its deadline",
-            {{"method", current->request.method}, {"route", current->where.found->pattern}});
+            {{"method", current->request.method}, {"route", current->match.found->pattern}});
         current->keep_alive = false;
         current->refusal = response::error(503, "too_slow", "The request timed out. Please try again.");
         current->refusal->headers.set("Retry-After", "2");
@@ -214,7 +214,7 @@ async::task<bool> connection::run_route_with_deadline(std::shared_ptr<exchange> 
     }
     catch (const base::dependency_down& e) {
         log.warning("dependency down", {{"method", current->request.method},
-                                           {"route", current->where.found->pattern}, {"detail", e.what()}});
+                                           {"route", current->match.found->pattern}, {"detail", e.what()}});
         current->refusal =
             response::error(503, "unavailable", "The service is temporarily unavailable. Please try again.");
         current->refusal->headers.set("Retry-After", "2");
@@ -222,11 +222,11 @@ async::task<bool> connection::run_route_with_deadline(std::shared_ptr<exchange> 
     }
     catch (const std::exception& error) {
         log.error("handler failed", {{"method", current->request.method},
-                                        {"route", current->where.found->pattern}, {"detail", error.what()}});
+                                        {"route", current->match.found->pattern}, {"detail", error.what()}});
     }
     catch (...) {
         log.error(
-            "handler failed", {{"method", current->request.method}, {"route", current->where.found->pattern},
+            "handler failed", {{"method", current->request.method}, {"route", current->match.found->pattern},
                                   {"detail", "unknown exception type"}});
     }
     current->refusal = internal_error();
@@ -270,9 +270,9 @@ async::task<void> connection::reject_overloaded()
             core_->cached_date_header(), body.size());
     phase_ = phase::writing;
     watchdog_->set_deadline(linger_time);
-    const write_buffers what = {to_buffer(top), to_buffer(body), {}};
+    const write_buffers buffers = {to_buffer(top), to_buffer(body), {}};
     std::size_t written = 0;
-    const auto ec = co_await write_all(socket_, what, written);
+    const auto ec = co_await write_all(socket_, buffers, written);
     if (!ec)
         co_await drain_before_close(false, linger_time);
 }

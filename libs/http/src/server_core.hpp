@@ -48,7 +48,7 @@ struct server_core : std::enable_shared_from_this<server_core>
     boost::asio::steady_timer all_ended; // cancelled when `running` reaches 0
 
     // Warns, at most once a minute, that all clients of this proxy count as one address.
-    void warn_about_proxy(const std::string& peer, const std::string& noted);
+    void warn_about_proxy(const std::string& peer, const std::string& forwarded);
     void apply_open_file_limit(); // lowers max_connections to fit the limit of open files
 
     // Count and uncount a connection of `address`; an empty address is not counted. try_add_connection() returns false,
@@ -69,8 +69,8 @@ struct server_core : std::enable_shared_from_this<server_core>
     async::task<void> run_accept_loop();
 
     const std::string& cached_date_header(); // this second's Date line
-    void record_request_metrics(
-        std::string_view method, const router::match& where, int status, std::chrono::duration<double> took);
+    void record_request_metrics(std::string_view method, const router::match& match, int status,
+        std::chrono::duration<double> elapsed);
 
 private:
     void start_connection(boost::asio::ip::tcp::socket socket);

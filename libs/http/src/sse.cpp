@@ -75,16 +75,16 @@ bool sse_parser::parse_chunk(std::string_view bytes, const std::function<bool(co
             too_long_ = true;
             continue;
         }
-        bool goes_on = true;
+        bool can_continue = true;
         if (line_.empty())
-            goes_on = parse_line(part, on_event);
+            can_continue = parse_line(part, on_event);
         else {
             line_ += part;
-            const auto whole = std::move(line_);
+            const auto complete_line = std::move(line_);
             line_.clear();
-            goes_on = parse_line(whole, on_event);
+            can_continue = parse_line(complete_line, on_event);
         }
-        if (!goes_on)
+        if (!can_continue)
             return false;
     }
     return true;

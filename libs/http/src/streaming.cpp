@@ -24,11 +24,12 @@ async::task<bool> connection::stream::write(std::string_view bytes)
     if (bytes.empty()) // an empty chunk would end the stream
         co_return true;
     const auto size_line = is_chunked_ ? fmt::format("{:x}\r\n", bytes.size()) : std::string{};
-    const write_buffers what = {to_buffer(size_line), to_buffer(bytes), to_buffer(is_chunked_ ? "\r\n" : "")};
+    const write_buffers buffers = {
+        to_buffer(size_line), to_buffer(bytes), to_buffer(is_chunked_ ? "\r\n" : "")};
     auto& owner = connection_;
     owner.phase_ = phase::writing;
     owner.watchdog_->set_deadline(owner.core_->settings.write_deadline);
-    const auto ec = co_await write_all(owner.socket_, what, sent_);
+    const auto ec = co_await write_all(owner.socket_, buffers, sent_);
     owner.phase_ = phase::handling;
     if (open_)
         owner.watchdog_->suspend();
@@ -61,9 +62,9 @@ async::task<void> connection::send_stream(std::shared_ptr<exchange> current)
     timed_out_ = false;
     watchdog_->set_deadline(core_->settings.write_deadline);
     const auto top = format_head(*current, current->reply, true);
-    const write_buffers what = {to_buffer(top), {}, {}};
+    const write_buffers buffers = {to_buffer(top), {}, {}};
     std::size_t written = 0;
-    const auto head_failed = co_await write_all(socket_, what, written);
+    const auto head_failed = co_await write_all(socket_, buffers, written);
     if (head_failed) {
         log_request(*current, current->reply.status, 0);
         co_return;
@@ -99,7 +100,7 @@ async::task<void> connection::send_stream(std::shared_ptr<exchange> current)
             failed = writer->is_open();
             if (failed)
                 current->request.log.error(
-                    "stream failed", {{"route", current->where.found->pattern}, {"detail", error.what()}});
+                    "stream failed", {{"route", current->match.found->pattern}, {"detail", error.what()}});
         }
     error_code ignored;
     if (failed || writer->is_broken())

@@ -47,15 +47,15 @@ public:
         co_return co_await stream_.async_read_some(into, asio::redirect_error(asio::use_awaitable, ec));
     }
 
-    async::task<error_code> write(write_buffers what, std::size_t& written) override
+    async::task<error_code> write(write_buffers buffers, std::size_t& written) override
     {
         // The peer can't read a partly sent TLS record, and Asio counts such a record as nothing written.
         error_code ec;
-        while (!ec && asio::buffer_size(what) > 0) {
+        while (!ec && asio::buffer_size(buffers) > 0) {
             const auto count =
-                co_await stream_.async_write_some(what, asio::redirect_error(asio::use_awaitable, ec));
+                co_await stream_.async_write_some(buffers, asio::redirect_error(asio::use_awaitable, ec));
             written += count;
-            consume_bytes(what, count);
+            consume_bytes(buffers, count);
         }
         co_return ec;
     }

@@ -23,9 +23,9 @@ public:
         co_return co_await socket_.async_read_some(into, asio::redirect_error(asio::use_awaitable, ec));
     }
 
-    async::task<boost::system::error_code> write(write_buffers what, std::size_t& written) override
+    async::task<boost::system::error_code> write(write_buffers buffers, std::size_t& written) override
     {
-        co_return co_await write_all(socket_, what, written);
+        co_return co_await write_all(socket_, buffers, written);
     }
 
 private:
@@ -41,8 +41,8 @@ bool transport::has_no_input()
     if (!socket().is_open())
         return false;
     char c = 0;
-    const auto got = ::recv(socket().native_handle(), &c, 1, MSG_PEEK | MSG_DONTWAIT);
-    return got < 0 && (errno == EAGAIN || errno == EWOULDBLOCK);
+    const auto bytes_read = ::recv(socket().native_handle(), &c, 1, MSG_PEEK | MSG_DONTWAIT);
+    return bytes_read < 0 && (errno == EAGAIN || errno == EWOULDBLOCK);
 }
 
 void transport::close() noexcept

@@ -27,7 +27,7 @@ public:
         boost::asio::mutable_buffer into, boost::system::error_code& ec) = 0;
 
     // `written` may be 0 after an error only if the peer can't have got anything it could act on.
-    virtual async::task<boost::system::error_code> write(write_buffers what, std::size_t& written) = 0;
+    virtual async::task<boost::system::error_code> write(write_buffers buffers, std::size_t& written) = 0;
 
     // True if neither bytes nor the end of the stream have arrived. Never blocks.
     bool has_no_input();

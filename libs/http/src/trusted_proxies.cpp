@@ -51,11 +51,11 @@ std::vector<std::string_view> split_list(std::string_view text, char mark)
     return out;
 }
 
-std::string joined_header_values(const headers& fields, std::string_view wanted)
+std::string joined_header_values(const headers& fields, std::string_view header_name)
 {
     std::string out;
     for (const auto& [name, value] : fields.all())
-        if (equals_ignore_case(name, wanted))
+        if (equals_ignore_case(name, header_name))
             out += (out.empty() ? "" : ",") + value;
     return out;
 }
@@ -72,9 +72,9 @@ std::string_view forwarded_for_value(std::string_view element)
 
 } // namespace
 
-std::optional<std::string> parse_forwarded_address(std::string_view noted)
+std::optional<std::string> parse_forwarded_address(std::string_view forwarded)
 {
-    auto text = base::trimmed(noted);
+    auto text = base::trimmed(forwarded);
     if (text.size() >= 2 && text.front() == '"' && text.back() == '"')
         text = base::trimmed(text.substr(1, text.size() - 2));
     if (text.starts_with('[')) {
@@ -134,10 +134,10 @@ bool trusted_proxies::contains(std::string_view address) const
         return false;
     const auto bytes = to_ipv6_bytes(*parsed);
     return std::any_of(networks_.begin(), networks_.end(), [&](const network& trusted) {
-        const auto whole = static_cast<std::size_t>(trusted.bits / 8);
+        const auto whole_bytes = static_cast<std::size_t>(trusted.bits / 8);
         const int rest = trusted.bits % 8;
         return std::equal(bytes.begin(), bytes.begin() + trusted.bits / 8, trusted.address.begin()) &&
-               (rest == 0 || ((bytes[whole] ^ trusted.address[whole]) >> (8 - rest)) == 0);
+               (rest == 0 || ((bytes[whole_bytes] ^ trusted.address[whole_bytes]) >> (8 - rest)) == 0);
     });
 }
 
@@ -149,10 +149,10 @@ trusted_proxies::caller trusted_proxies::caller_of(const std::string& peer, cons
     const bool is_usual = fields.has("X-Forwarded-For");
     const auto line = joined_header_values(fields, is_usual ? "X-Forwarded-For" : "Forwarded");
     const auto chain = split_list(line, ',');
-    for (auto noted = chain.rbegin(); noted != chain.rend(); ++noted) {
-        const auto address = parse_forwarded_address(is_usual ? *noted : forwarded_for_value(*noted));
+    for (auto forwarded = chain.rbegin(); forwarded != chain.rend(); ++forwarded) {
+        const auto address = parse_forwarded_address(is_usual ? *forwarded : forwarded_for_value(*forwarded));
         if (!address)
-            return {peer, std::string(*noted)};
+            return {peer, std::string(*forwarded)};
         out.address = *address;
         if (!contains(out.address))
             break;

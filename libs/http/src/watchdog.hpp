@@ -41,13 +41,13 @@ public:
     }
 
 private:
-    void arm(time_point when)
+    void arm(time_point deadline)
     {
-        armed_ = when;
-        timer_.expires_at(when);
-        timer_.async_wait([self = weak_from_this(), when](boost::system::error_code ec) {
+        armed_ = deadline;
+        timer_.expires_at(deadline);
+        timer_.async_wait([self = weak_from_this(), deadline](boost::system::error_code ec) {
             const auto locked = self.lock();
-            if (!ec && locked && locked->armed_ == when)
+            if (!ec && locked && locked->armed_ == deadline)
                 locked->on_timer();
         });
     }

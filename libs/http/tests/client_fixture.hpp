@@ -39,14 +39,14 @@ inline std::string gzip(const std::string& plain)
     return out;
 }
 
-inline std::string ok_response(const std::string& body, const std::string& more = {})
+inline std::string ok_response(const std::string& body, const std::string& extra_headers = {})
 {
-    return fmt::format("HTTP/1.1 200 OK\r\n{}Content-Length: {}\r\n\r\n{}", more, body.size(), body);
+    return fmt::format("HTTP/1.1 200 OK\r\n{}Content-Length: {}\r\n\r\n{}", extra_headers, body.size(), body);
 }
 
-inline std::string status_response(int code, const std::string& more = {})
+inline std::string status_response(int code, const std::string& extra_headers = {})
 {
-    return fmt::format("HTTP/1.1 {} Word\r\n{}Content-Length: 0\r\n\r\n", code, more);
+    return fmt::format("HTTP/1.1 {} Word\r\n{}Content-Length: 0\r\n\r\n", code, extra_headers);
 }
 
 // Responds to every request with the result of `next`, and records the requests.

@@ -15,19 +15,21 @@ using namespace coursegate::http::tests;
 TEST_CASE_METHOD(fixture, "the deadline ends everything, and says whether the request had gone out")
 {
     const auto began = std::chrono::steady_clock::now();
-    const auto silent = [](peer& p, int) -> async::task<void> { const auto all = co_await p.read_all(); };
-    const auto stalls = [](peer& p, int) -> async::task<void> {
-        co_await p.send("HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc");
-        const auto all = co_await p.read_all();
+    const auto silent = [](peer& connection, int) -> async::task<void> {
+        const auto all = co_await connection.read_all();
+    };
+    const auto stalls = [](peer& connection, int) -> async::task<void> {
+        co_await connection.send("HTTP/1.1 200 OK\r\nContent-Length: 10\r\n\r\nabc");
+        const auto all = co_await connection.read_all();
     };
     for (const scripted_server::script& script :
         {scripted_server::script(silent), scripted_server::script(stalls)})
     {
         scripted_server server(loop, script);
-        auto r = get(server.url());
-        r.deadline = 1s;
-        r.retries = 5;
-        CHECK(failed_with(send(r), errc::unknown_outcome));
+        auto request = get(server.url());
+        request.deadline = 1s;
+        request.retries = 5;
+        CHECK(failed_with(send(request), errc::unknown_outcome));
     }
     CHECK(std::chrono::steady_clock::now() - began < 10s); // not one deadline for each try
 }
@@ -48,46 +50,46 @@ TEST_CASE_METHOD(fixture,
     }
     loop.poll();
     const auto url = fmt::format("http://127.0.0.1:{}/", full.local_endpoint().port());
-    client_settings s;
-    s.connect_timeout = 100ms;
-    CHECK(failed_with(send(get(url), s), errc::not_sent));
+    client_settings settings;
+    settings.connect_timeout = 100ms;
+    CHECK(failed_with(send(get(url), settings), errc::not_sent));
     auto hurried = get(url);
     hurried.deadline = 50ms;
-    CHECK(failed_with(send(hurried, s), errc::deadline));
+    CHECK(failed_with(send(hurried, settings), errc::deadline));
 }
 
 TEST_CASE_METHOD(fixture, "no more than connections_per_host at a time, first come, first served")
 {
     int at_once = 0, limit = 0;
     std::vector<std::string> order;
-    const std::vector<route> routes = {route{"GET", "/{n}", [&](request& r) -> async::task<response> {
+    const std::vector<route> routes = {route{"GET", "/{n}", [&](request& request) -> async::task<response> {
                                                  limit = std::max(limit, ++at_once);
-                                                 order.push_back(r.path_parameters["n"]);
+                                                 order.push_back(request.path_parameters["n"]);
                                                  co_await testkit::yield();
                                                  co_await testkit::yield();
                                                  --at_once;
                                                  co_return response::text(200, "x");
                                              }}};
     server site(loop.get_executor(), {}, routes);
-    client_settings s;
-    s.connections_per_host = 2;
-    client web(loop.get_executor(), s);
+    client_settings settings;
+    settings.connections_per_host = 2;
+    client web(loop.get_executor(), settings);
     int done = 0, good = 0, hurried_failed = 0;
     testkit::run(loop, [&]() -> async::task<void> {
         co_await site.start();
         const auto base = fmt::format("http://127.0.0.1:{}/", site.port());
         for (int i = 0; i < 20; ++i)
-            boost::asio::co_spawn(
-                loop, web.send(get(base + std::to_string(i))), [&](std::exception_ptr e, send_result a) {
+            boost::asio::co_spawn(loop, web.send(get(base + std::to_string(i))),
+                [&](std::exception_ptr error, send_result result) {
                     ++done;
-                    good += !e && a && a->status == 200;
+                    good += !error && result && result->status == 200;
                 });
         // Somebody who gives up waiting leaves the queue in order.
         auto hurried = get(base + "hurried");
         hurried.deadline = 0ms;
-        boost::asio::co_spawn(loop, web.send(hurried), [&](std::exception_ptr e, send_result a) {
+        boost::asio::co_spawn(loop, web.send(hurried), [&](std::exception_ptr error, send_result result) {
             ++done;
-            hurried_failed += !e && !a && a.error().code == errc::deadline;
+            hurried_failed += !error && !result && result.error().code == errc::deadline;
         });
         const bool all = co_await testkit::eventually_async(20s, [&] { return done == 21; });
         CHECK(all);
@@ -104,22 +106,22 @@ TEST_CASE_METHOD(fixture, "no more than connections_per_host at a time, first co
 TEST_CASE_METHOD(
     fixture, "the rate limiter spaces requests, and rejects at once one that would miss its deadline")
 {
-    stub_server there(loop, [](const std::string&, int) { return ok_response("x"); });
-    client_settings s;
-    s.requests_per_second = 20;
-    client web(loop.get_executor(), s);
+    stub_server stub(loop, [](const std::string&, int) { return ok_response("x"); });
+    client_settings settings;
+    settings.requests_per_second = 20;
+    client web(loop.get_executor(), settings);
     const auto began = std::chrono::steady_clock::now();
     for (int i = 0; i < 6; ++i)
-        CHECK(send(web, get(there.server.url())).has_value());
+        CHECK(send(web, get(stub.server.url())).has_value());
     // A burst of two, then one each 50 ms.
     CHECK(std::chrono::steady_clock::now() - began >= 190ms);
 
     client_settings slow;
     slow.requests_per_second = 0.01;
     client hundred_seconds(loop.get_executor(), slow);
-    CHECK(send(hundred_seconds, get(there.server.url())).has_value());
+    CHECK(send(hundred_seconds, get(stub.server.url())).has_value());
     const auto late = std::chrono::steady_clock::now();
-    const auto a = send(hundred_seconds, get(there.server.url()));
+    const auto a = send(hundred_seconds, get(stub.server.url()));
     CHECK(failed_with(a, errc::deadline));
     CHECK(is_definitely_unsent(a.error()));
     CHECK(std::chrono::steady_clock::now() - late < 5s);
@@ -127,60 +129,60 @@ TEST_CASE_METHOD(
 
 TEST_CASE_METHOD(fixture, "retries: as many as asked, only where repeating is safe")
 {
-    stub_server there(loop, [](const std::string&, int n) {
+    stub_server stub(loop, [](const std::string&, int n) {
         return n < 3 ? status_response(503, "Retry-After: 0\r\n") : ok_response("at last");
     });
-    client_settings s;
-    s.circuit_after = 100;
+    client_settings settings;
+    settings.circuit_after = 100;
     SECTION("a GET succeeds after retries")
     {
-        auto r = get(there.server.url());
+        auto r = get(stub.server.url());
         r.retries = 2;
-        const auto a = send(r, s);
+        const auto a = send(r, settings);
         REQUIRE(a.has_value());
         CHECK(a->body == "at last");
-        CHECK(there.requests.size() == 3);
+        CHECK(stub.requests.size() == 3);
     }
     SECTION("one try too few gives the last response")
     {
-        auto r = get(there.server.url());
+        auto r = get(stub.server.url());
         r.retries = 1;
-        const auto a = send(r, s);
+        const auto a = send(r, settings);
         REQUIRE(a.has_value());
         CHECK(a->status == 503);
-        CHECK(there.requests.size() == 2);
+        CHECK(stub.requests.size() == 2);
     }
     SECTION("a POST is never repeated unasked")
     {
-        auto r = make_post_request(there.server.url());
+        auto r = make_post_request(stub.server.url());
         r.retries = 5;
-        const auto a = send(r, s);
+        const auto a = send(r, settings);
         REQUIRE(a.has_value());
         CHECK(a->status == 503);
-        CHECK(there.requests.size() == 1);
+        CHECK(stub.requests.size() == 1);
     }
     SECTION("a POST that may be repeated is, with its body")
     {
-        auto r = make_post_request(there.server.url(), "the body");
-        r.retries = 2;
-        r.idempotent = true;
-        const auto a = send(r, s);
+        auto request = make_post_request(stub.server.url(), "the body");
+        request.retries = 2;
+        request.idempotent = true;
+        const auto a = send(request, settings);
         REQUIRE(a.has_value());
         CHECK(a->status == 200);
-        CHECK(there.requests.at(2).ends_with("the body"));
+        CHECK(stub.requests.at(2).ends_with("the body"));
     }
 }
 
 TEST_CASE_METHOD(fixture, "a client error is not retried")
 {
     for (const int code : {400, 401, 403, 404, 409, 501}) {
-        stub_server there(loop, [code](const std::string&, int) { return status_response(code); });
-        auto r = get(there.server.url());
+        stub_server stub(loop, [code](const std::string&, int) { return status_response(code); });
+        auto r = get(stub.server.url());
         r.retries = 3;
         const auto a = send(r);
         REQUIRE(a.has_value());
         CHECK(a->status == code);
-        CHECK(there.requests.size() == 1);
+        CHECK(stub.requests.size() == 1);
     }
 }
 
@@ -189,11 +191,11 @@ TEST_CASE_METHOD(fixture,
 {
     int attempt_count = 0;
     std::optional<scripted_server> server;
-    server.emplace(loop, [&](peer& p, int n) -> async::task<void> {
-        attempt_count = n;
-        const auto request = co_await p.read_until("\r\n\r\n");
-        if (n == 3)
-            co_await p.send(ok_response("third time"));
+    server.emplace(loop, [&](peer& connection, int connection_number) -> async::task<void> {
+        attempt_count = connection_number;
+        const auto request = co_await connection.read_until("\r\n\r\n");
+        if (connection_number == 3)
+            co_await connection.send(ok_response("third time"));
     });
     auto r = get(server->url());
     r.retries = 2;
@@ -211,8 +213,8 @@ TEST_CASE_METHOD(fixture,
         [&]() -> async::task<void> {
             auto socket = co_await acceptor->async_accept(boost::asio::use_awaitable);
             acceptor->close();
-            peer p(std::move(socket));
-            const auto request = co_await p.read_until("\r\n\r\n");
+            peer connection(std::move(socket));
+            const auto request = co_await connection.read_until("\r\n\r\n");
         },
         boost::asio::detached);
     auto again = get(url);
@@ -227,54 +229,54 @@ TEST_CASE_METHOD(
 {
     SECTION("too long, in seconds")
     {
-        stub_server there(
+        stub_server stub(
             loop, [](const std::string&, int) { return status_response(429, "Retry-After: 3600\r\n"); });
-        auto r = get(there.server.url());
-        r.retries = 3;
+        auto request = get(stub.server.url());
+        request.retries = 3;
         const auto began = std::chrono::steady_clock::now();
-        const auto a = send(r);
-        REQUIRE(a.has_value());
-        CHECK(a->status == 429);
-        CHECK(a->retry_after() == 3600s);
-        CHECK(there.requests.size() == 1);
+        const auto result = send(request);
+        REQUIRE(result.has_value());
+        CHECK(result->status == 429);
+        CHECK(result->retry_after() == 3600s);
+        CHECK(stub.requests.size() == 1);
         CHECK(std::chrono::steady_clock::now() - began < 5s);
     }
     SECTION("a second is waited")
     {
-        stub_server there(loop, [](const std::string&, int n) {
+        stub_server stub(loop, [](const std::string&, int n) {
             return n == 1 ? status_response(429, "Retry-After: 1\r\n") : ok_response("x");
         });
-        auto r = get(there.server.url());
-        r.retries = 1;
+        auto request = get(stub.server.url());
+        request.retries = 1;
         const auto began = std::chrono::steady_clock::now();
-        const auto a = send(r);
+        const auto a = send(request);
         REQUIRE(a.has_value());
         CHECK(a->status == 200);
         CHECK(std::chrono::steady_clock::now() - began >= 1s);
     }
     SECTION("as a date")
     {
-        client_response r;
-        CHECK_FALSE(r.retry_after());
-        r.headers.set("Retry-After", "Sun, 06 Nov 1994 08:49:37 GMT");
-        CHECK(r.retry_after() == 0ms);
-        r.headers.set("Retry-After", "Fri, 31 Dec 2999 23:59:59 GMT");
-        CHECK(r.retry_after() > 24h * 300);
+        client_response response;
+        CHECK_FALSE(response.retry_after());
+        response.headers.set("Retry-After", "Sun, 06 Nov 1994 08:49:37 GMT");
+        CHECK(response.retry_after() == 0ms);
+        response.headers.set("Retry-After", "Fri, 31 Dec 2999 23:59:59 GMT");
+        CHECK(response.retry_after() > 24h * 300);
         const auto soon = std::chrono::system_clock::to_time_t(std::chrono::system_clock::now() + 60s);
         char text[64];
         std::strftime(text, sizeof text, "%a, %d %b %Y %H:%M:%S GMT", std::gmtime(&soon));
-        r.headers.set("Retry-After", text);
-        REQUIRE(r.retry_after());
-        CHECK(*r.retry_after() > 50s);
-        CHECK(*r.retry_after() <= 60s);
+        response.headers.set("Retry-After", text);
+        REQUIRE(response.retry_after());
+        CHECK(*response.retry_after() > 50s);
+        CHECK(*response.retry_after() <= 60s);
         for (const char* nonsense :
             {"soon", "-1", "1.5", "Sun, 06 Nov 1994", "Sun, 99 Nov 1994 08:49:37 GMT"})
         {
-            r.headers.set("Retry-After", nonsense);
-            CHECK_FALSE(r.retry_after());
+            response.headers.set("Retry-After", nonsense);
+            CHECK_FALSE(response.retry_after());
         }
-        r.headers.set("Retry-After", "99999999999999999999999");
-        CHECK(r.retry_after() > 24h * 300);
+        response.headers.set("Retry-After", "99999999999999999999999");
+        CHECK(response.retry_after() > 24h * 300);
     }
 }
 
@@ -282,13 +284,13 @@ TEST_CASE_METHOD(
     fixture, "the circuit opens after consecutive failures, lets one trial through, and closes on success")
 {
     bool is_well = false;
-    stub_server there(
+    stub_server stub(
         loop, [&](const std::string&, int) { return is_well ? ok_response("x") : status_response(500); });
-    client_settings s;
-    s.circuit_after = 3;
-    s.circuit_open = 1s;
-    client web(loop.get_executor(), s);
-    const auto url = there.server.url();
+    client_settings settings;
+    settings.circuit_after = 3;
+    settings.circuit_open = 1s;
+    client web(loop.get_executor(), settings);
+    const auto url = stub.server.url();
 
     CHECK(web.circuit_state(url) == "closed");
     for (int i = 0; i < 3; ++i)
@@ -297,18 +299,18 @@ TEST_CASE_METHOD(
     const auto refused = send(web, get(url));
     CHECK(failed_with(refused, errc::circuit_open));
     CHECK(is_definitely_unsent(refused.error()));
-    CHECK(there.requests.size() == 3);
+    CHECK(stub.requests.size() == 3);
 
     const auto wait_for_trial = [&] {
         testkit::run(loop, [&]() -> async::task<void> {
-            const bool came =
+            const bool has_happened =
                 co_await testkit::eventually_async(20s, [&] { return web.circuit_state(url) == "trial"; });
-            CHECK(came);
+            CHECK(has_happened);
         });
     };
     wait_for_trial();
     CHECK(send(web, get(url)).has_value()); // the trial fails: open again at once
-    CHECK(there.requests.size() == 4);
+    CHECK(stub.requests.size() == 4);
     CHECK(web.circuit_state(url) == "open");
 
     wait_for_trial();
@@ -317,7 +319,7 @@ TEST_CASE_METHOD(
     testkit::run(loop, [&]() -> async::task<void> {
         for (int i = 0; i < 5; ++i) // all at once: one goes, the others don't
             boost::asio::co_spawn(loop, web.send(get(url)),
-                [&](std::exception_ptr, send_result a) { (a ? replies : refusals) += 1; });
+                [&](std::exception_ptr, send_result result) { (result ? replies : refusals) += 1; });
         const bool all = co_await testkit::eventually_async(20s, [&] { return replies + refusals == 5; });
         CHECK(all);
     });
@@ -326,39 +328,39 @@ TEST_CASE_METHOD(
     CHECK(web.circuit_state(url) == "closed");
     CHECK(send(web, get(url)).has_value());
     CHECK(metrics::render_prometheus().find("coursegate_upstream_circuit{host=\"127.0.0.1:" +
-                                            std::to_string(there.server.port())) != std::string::npos);
+                                            std::to_string(stub.server.port())) != std::string::npos);
 }
 
 TEST_CASE_METHOD(fixture, "refused connections open the circuit, 429 and 4xx don't, and a success in between "
                           "starts the count again")
 {
-    client_settings s;
-    s.circuit_after = 2;
-    client web(loop.get_executor(), s);
+    client_settings settings;
+    settings.circuit_after = 2;
+    client web(loop.get_executor(), settings);
     const auto dead = fmt::format("http://127.0.0.1:{}/", wire::closed_port(loop));
     CHECK(failed_with(send(web, get(dead)), errc::not_sent));
     CHECK(failed_with(send(web, get(dead)), errc::not_sent));
     CHECK(failed_with(send(web, get(dead)), errc::circuit_open));
 
     const int codes[] = {429, 429, 429, 404, 404, 500, 200, 500, 200, 500, 500};
-    stub_server there(loop, [&](const std::string&, int n) { return status_response(codes[n - 1]); });
+    stub_server stub(loop, [&](const std::string&, int n) { return status_response(codes[n - 1]); });
     for (std::size_t i = 0; i < std::size(codes); ++i) {
-        CHECK(web.circuit_state(there.server.url()) == "closed");
-        CHECK(send(web, get(there.server.url())).has_value());
+        CHECK(web.circuit_state(stub.server.url()) == "closed");
+        CHECK(send(web, get(stub.server.url())).has_value());
     }
-    CHECK(web.circuit_state(there.server.url()) == "open");
+    CHECK(web.circuit_state(stub.server.url()) == "open");
 }
 
 TEST_CASE_METHOD(fixture, "two upstreams at one address have separate circuits")
 {
-    stub_server there(loop, [](const std::string& request, int) {
+    stub_server stub(loop, [](const std::string& request, int) {
         return request.starts_with("GET /ill ") ? status_response(500) : ok_response("x");
     });
-    client_settings s;
-    s.circuit_after = 2;
-    client web(loop.get_executor(), s);
+    client_settings settings;
+    settings.circuit_after = 2;
+    client web(loop.get_executor(), settings);
     const auto ask = [&](const std::string& who) {
-        auto r = get(there.server.url("/" + who));
+        auto r = get(stub.server.url("/" + who));
         r.upstream = who;
         return send(web, r);
     };
@@ -372,17 +374,17 @@ TEST_CASE_METHOD(fixture, "two upstreams at one address have separate circuits")
 
 TEST_CASE_METHOD(fixture, "when only connection failures count, no response opens the circuit")
 {
-    client_settings s;
-    s.circuit_after = 2;
-    s.responses_open_circuit = false;
-    client web(loop.get_executor(), s);
-    stub_server there(loop, [](const std::string&, int n) {
+    client_settings settings;
+    settings.circuit_after = 2;
+    settings.responses_open_circuit = false;
+    client web(loop.get_executor(), settings);
+    stub_server stub(loop, [](const std::string&, int n) {
         return n < 4 ? status_response(500) : std::string("nonsense\r\n\r\n");
     });
     for (int i = 0; i < 3; ++i)
-        CHECK(send(web, get(there.server.url()))->status == 500);
+        CHECK(send(web, get(stub.server.url()))->status == 500);
     for (int i = 0; i < 3; ++i)
-        CHECK(failed_with(send(web, get(there.server.url())), errc::bad_response));
+        CHECK(failed_with(send(web, get(stub.server.url())), errc::bad_response));
     const auto dead = fmt::format("http://127.0.0.1:{}/", wire::closed_port(loop));
     CHECK(failed_with(send(web, get(dead)), errc::not_sent));
     CHECK(failed_with(send(web, get(dead)), errc::not_sent));

@@ -18,8 +18,8 @@ using namespace coursegate::http::tests;
 TEST_CASE_METHOD(fixture, "redirects are followed only on request, and send no secrets to other hosts")
 {
     std::string elsewhere;
-    stub_server stranger(loop, [](const std::string&, int) { return ok_response("stranger"); });
-    stub_server there(loop, [&](const std::string& request, int) -> std::string {
+    stub_server other_host(loop, [](const std::string&, int) { return ok_response("stranger"); });
+    stub_server stub(loop, [&](const std::string& request, int) -> std::string {
         const auto target =
             request.substr(request.find(' ') + 1, request.find(" HTTP") - request.find(' ') - 1);
         if (target == "/start")
@@ -27,7 +27,7 @@ TEST_CASE_METHOD(fixture, "redirects are followed only on request, and send no s
         if (target == "/next?x=1")
             return status_response(307, "Location: /end\r\n");
         if (target == "/away")
-            return status_response(302, "Location: " + stranger.server.url("/in") + "\r\n");
+            return status_response(302, "Location: " + other_host.server.url("/in") + "\r\n");
         if (target == "/secure")
             return status_response(302, "Location: https://127.0.0.1:1/\r\n");
         if (target == "/loop")
@@ -39,18 +39,18 @@ TEST_CASE_METHOD(fixture, "redirects are followed only on request, and send no s
         return ok_response("the end: " + request.substr(0, request.find(' ')));
     });
     const auto follow = [&](const std::string& target, int limit, const std::string& method = "GET") {
-        auto r = get(there.server.url(target));
-        r.method = method;
-        r.max_redirects = limit;
-        r.headers.set("Authorization", "Bearer topsecret");
-        return send(r);
+        auto request = get(stub.server.url(target));
+        request.method = method;
+        request.max_redirects = limit;
+        request.headers.set("Authorization", "Bearer topsecret");
+        return send(request);
     };
     CHECK(follow("/start", 0)->status == 302);
     CHECK(follow("/start", 1)->status == 307);
     CHECK(follow("/start", 2)->body == "the end: GET");
-    CHECK(there.requests.back().find("Bearer topsecret") != std::string::npos);
+    CHECK(stub.requests.back().find("Bearer topsecret") != std::string::npos);
     CHECK(follow("/away", 1)->body == "stranger");
-    CHECK(stranger.requests.at(0).find("topsecret") == std::string::npos);
+    CHECK(other_host.requests.at(0).find("topsecret") == std::string::npos);
     CHECK(follow("/secure", 5)->status == 302); // another scheme
     CHECK(follow("/loop", 5)->status == 302);
     CHECK(follow("/bad", 5)->status == 302);
@@ -60,16 +60,16 @@ TEST_CASE_METHOD(fixture, "redirects are followed only on request, and send no s
 
 TEST_CASE_METHOD(fixture, "a stream is delivered as it arrives, and its reader can end it")
 {
-    scripted_server server(loop, [&](peer& p, int) -> async::task<void> {
-        const auto request = co_await p.read_until("\r\n\r\n");
-        co_await p.send("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\none\r\n");
+    scripted_server server(loop, [&](peer& connection, int) -> async::task<void> {
+        const auto request = co_await connection.read_until("\r\n\r\n");
+        co_await connection.send("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\none\r\n");
         co_await testkit::yield();
-        co_await p.send("3\r\ntwo\r\n");
+        co_await connection.send("3\r\ntwo\r\n");
         co_await testkit::yield();
         if (request.find("/cut") != std::string::npos)
             co_return;
-        co_await p.send("5\r\nthree\r\n0\r\n\r\n");
-        const auto rest = co_await p.read_all();
+        co_await connection.send("5\r\nthree\r\n0\r\n\r\n");
+        const auto rest = co_await connection.read_all();
     });
     std::string received;
     const auto listen = [&](const std::string& target, std::size_t enough) {
@@ -85,16 +85,16 @@ TEST_CASE_METHOD(fixture, "a stream is delivered as it arrives, and its reader c
             co_return out;
         });
     };
-    auto got = listen("/", 100);
-    REQUIRE(got.has_value());
-    CHECK(*got == 200);
+    auto result = listen("/", 100);
+    REQUIRE(result.has_value());
+    CHECK(*result == 200);
     CHECK(received == "onetwothree");
-    got = listen("/", 4);
-    REQUIRE(got.has_value());
+    result = listen("/", 4);
+    REQUIRE(result.has_value());
     CHECK(received.substr(0, 6) == "onetwo");
-    got = listen("/cut", 100);
-    CHECK_FALSE(got.has_value());
-    CHECK(got.error().code == errc::unknown_outcome);
+    result = listen("/cut", 100);
+    CHECK_FALSE(result.has_value());
+    CHECK(result.error().code == errc::unknown_outcome);
     CHECK(received == "onetwo");
 
     scripted_server refusing(
@@ -116,19 +116,20 @@ TEST_CASE_METHOD(fixture, "a stream is delivered as it arrives, and its reader c
 TEST_CASE_METHOD(fixture, "open returns after the response head, and the body waits for its reader")
 {
     bool is_read = false;
-    scripted_server server(loop, [&](peer& p, int) -> async::task<void> {
+    scripted_server server(loop, [&](peer& connection, int) -> async::task<void> {
         for (;;) {
-            const auto request = co_await p.read_until("\r\n\r\n");
+            const auto request = co_await connection.read_until("\r\n\r\n");
             if (request.empty())
                 co_return;
-            co_await p.send("HTTP/1.1 201 Created\r\nETag: \"7\"\r\nContent-Length: 4000000\r\n\r\n");
-            co_await p.send(std::string(4'000'000, 'x'));
+            co_await connection.send(
+                "HTTP/1.1 201 Created\r\nETag: \"7\"\r\nContent-Length: 4000000\r\n\r\n");
+            co_await connection.send(std::string(4'000'000, 'x'));
             is_read = true;
         }
     });
-    client_settings s;
-    s.connections_per_host = 1;
-    client web(loop.get_executor(), s);
+    client_settings settings;
+    settings.connections_per_host = 1;
+    client web(loop.get_executor(), settings);
     testkit::run(loop, [&]() -> async::task<void> {
         auto first = co_await web.open_stream(get(server.url()));
         REQUIRE(first.has_value());
@@ -156,27 +157,27 @@ TEST_CASE_METHOD(fixture, "open returns after the response head, and the body wa
 
 TEST_CASE_METHOD(fixture, "a fully read response frees its connection for reuse")
 {
-    stub_server there(loop, [](const std::string&, int) { return ok_response("all of it"); });
+    stub_server stub(loop, [](const std::string&, int) { return ok_response("all of it"); });
     client web(loop.get_executor());
     testkit::run(loop, [&]() -> async::task<void> {
         for (int i = 0; i < 3; ++i) {
-            auto reply = co_await web.open_stream(get(there.server.url()));
+            auto reply = co_await web.open_stream(get(stub.server.url()));
             REQUIRE(reply.has_value());
             const auto bytes = co_await reply->read_chunk();
             REQUIRE(bytes.has_value());
             CHECK(*bytes == "all of it");
         }
     });
-    CHECK(there.requests.size() == 3);
-    CHECK(there.server.accepted() == 1);
+    CHECK(stub.requests.size() == 3);
+    CHECK(stub.server.accepted() == 1);
 }
 
 TEST_CASE_METHOD(fixture, "closing a response ends a pending read")
 {
-    scripted_server server(loop, [](peer& p, int) -> async::task<void> {
-        const auto request = co_await p.read_until("\r\n\r\n");
-        co_await p.send("HTTP/1.1 200 OK\r\n\r\n");
-        const auto rest = co_await p.read_all();
+    scripted_server server(loop, [](peer& connection, int) -> async::task<void> {
+        const auto request = co_await connection.read_until("\r\n\r\n");
+        co_await connection.send("HTTP/1.1 200 OK\r\n\r\n");
+        const auto rest = co_await connection.read_all();
     });
     client web(loop.get_executor());
     testkit::run(loop, [&]() -> async::task<void> {
@@ -192,45 +193,45 @@ TEST_CASE_METHOD(fixture, "closing a response ends a pending read")
 TEST_CASE_METHOD(fixture, "a stream may last longer than its deadline, but not be silent for so long")
 {
     int text = 0;
-    scripted_server server(loop, [&](peer& p, int) -> async::task<void> {
-        const auto request = co_await p.read_until("\r\n\r\n");
-        co_await p.send("HTTP/1.1 200 OK\r\n\r\n");
-        boost::asio::steady_timer pace(p.socket.get_executor());
+    scripted_server server(loop, [&](peer& connection, int) -> async::task<void> {
+        const auto request = co_await connection.read_until("\r\n\r\n");
+        co_await connection.send("HTTP/1.1 200 OK\r\n\r\n");
+        boost::asio::steady_timer pace(connection.socket.get_executor());
         for (; text < 8; ++text) {
-            co_await p.send(".");
+            co_await connection.send(".");
             pace.expires_after(300ms);
             co_await pace.async_wait(boost::asio::use_awaitable);
         }
-        const auto rest = co_await p.read_all();
+        const auto rest = co_await connection.read_all();
     });
     client web(loop.get_executor());
-    const auto got = testkit::run(loop, [&]() -> async::task<base::result<int>> {
+    const auto received = testkit::run(loop, [&]() -> async::task<base::result<int>> {
         auto r = get(server.url());
         r.deadline = 2s;
         auto out = co_await web.stream(r, [](std::string_view) { return true; });
         co_return out;
     });
     CHECK(text == 8);
-    CHECK_FALSE(got.has_value());
+    CHECK_FALSE(received.has_value());
 }
 
 TEST_CASE_METHOD(fixture, "a cancelled call throws, and releases what it held")
 {
-    client_settings s;
-    s.connections_per_host = 1;
-    client web(loop.get_executor(), s);
-    scripted_server server(loop, [&](peer& p, int n) -> async::task<void> {
-        const auto request = co_await p.read_until("\r\n\r\n");
-        if (n > 1)
-            co_await p.send(ok_response("x"));
-        const auto rest = co_await p.read_all();
+    client_settings settings;
+    settings.connections_per_host = 1;
+    client web(loop.get_executor(), settings);
+    scripted_server server(loop, [&](peer& connection, int connection_number) -> async::task<void> {
+        const auto request = co_await connection.read_until("\r\n\r\n");
+        if (connection_number > 1)
+            co_await connection.send(ok_response("x"));
+        const auto rest = co_await connection.read_all();
     });
     boost::asio::cancellation_signal running, waiting;
     int cancelled = 0;
-    const auto count = [&](std::exception_ptr e, send_result) {
+    const auto count = [&](std::exception_ptr failure, send_result) {
         try {
-            if (e)
-                std::rethrow_exception(e);
+            if (failure)
+                std::rethrow_exception(failure);
         }
         catch (const boost::system::system_error& error) {
             cancelled += error.code() == boost::asio::error::operation_aborted;
@@ -256,34 +257,35 @@ TEST_CASE_METHOD(fixture, "a cancelled call throws, and releases what it held")
 
 TEST_CASE_METHOD(fixture, "a client can be destroyed while its calls are in flight")
 {
-    scripted_server server(loop, [&](peer& p, int) -> async::task<void> {
-        const auto request = co_await p.read_until("\r\n\r\n");
+    scripted_server server(loop, [&](peer& connection, int) -> async::task<void> {
+        const auto request = co_await connection.read_until("\r\n\r\n");
         co_await testkit::yield();
-        co_await p.send(ok_response("x"));
-        const auto rest = co_await p.read_all();
+        co_await connection.send(ok_response("x"));
+        const auto rest = co_await connection.read_all();
     });
     auto web = std::make_unique<client>(loop.get_executor());
     bool done = false;
     testkit::run(loop, [&]() -> async::task<void> {
-        boost::asio::co_spawn(loop, web->send(get(server.url())), [&](std::exception_ptr e, send_result a) {
-            CHECK_FALSE(e);
-            CHECK(a.has_value());
-            done = true;
-        });
+        boost::asio::co_spawn(
+            loop, web->send(get(server.url())), [&](std::exception_ptr error, send_result result) {
+                CHECK_FALSE(error);
+                CHECK(result.has_value());
+                done = true;
+            });
         co_await testkit::yield();
         web.reset();
-        const bool came = co_await testkit::eventually_async(20s, [&] { return done; });
-        CHECK(came);
+        const bool has_happened = co_await testkit::eventually_async(20s, [&] { return done; });
+        CHECK(has_happened);
     });
 }
 
 TEST_CASE_METHOD(
     fixture, "upstream metrics and log lines name the host and the outcome, never what was asked")
 {
-    stub_server there(loop, [](const std::string&, int) { return ok_response("x"); });
-    CHECK(send(get(there.server.url("/path?access_token=topsecret"))).has_value());
+    stub_server stub(loop, [](const std::string&, int) { return ok_response("x"); });
+    CHECK(send(get(stub.server.url("/path?access_token=topsecret"))).has_value());
     const auto shown = metrics::render_prometheus();
-    const auto host = "host=\"127.0.0.1:" + std::to_string(there.server.port()) + "\",outcome=\"2xx\"";
+    const auto host = "host=\"127.0.0.1:" + std::to_string(stub.server.port()) + "\",outcome=\"2xx\"";
     CHECK(shown.find("coursegate_upstream_seconds_count{" + host) != std::string::npos);
     CHECK(shown.find("topsecret") == std::string::npos);
 }
@@ -299,13 +301,13 @@ TEST_CASE_METHOD(fixture, "malformed responses are never mistaken for valid ones
             "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n{:x}\r\n{}\r\n0\r\n\r\n",
             body.size(), body)};
     std::string text;
-    scripted_server server(loop, [&](peer& p, int) -> async::task<void> {
-        const auto request = co_await p.read_until("\r\n\r\n");
-        co_await p.send(text);
+    scripted_server server(loop, [&](peer& connection, int) -> async::task<void> {
+        const auto request = co_await connection.read_until("\r\n\r\n");
+        co_await connection.send(text);
     });
-    client_settings s;
-    s.circuit_after = 1'000'000;
-    client web(loop.get_executor(), s);
+    client_settings settings;
+    settings.circuit_after = 1'000'000;
+    client web(loop.get_executor(), settings);
     for (int i = 0; i < 300; ++i) {
         const auto& whole = wholes[i % 3];
         text = whole;

@@ -9,21 +9,21 @@ using namespace coursegate::http::tests;
 
 TEST_CASE_METHOD(fixture, "a request goes out as asked and its response comes back whole")
 {
-    stub_server there(
+    stub_server stub(
         loop, [](const std::string&, int) { return ok_response("hello", "X-One: 1\r\nx-two: 2\r\n"); });
-    auto r = make_post_request(there.server.url("/a?b=c#fragment"), R"({"x":1})");
-    r.headers.set("Content-Type", "application/json");
-    r.headers.set("Host", "elsewhere");
-    const auto a = send(r);
-    REQUIRE(a.has_value());
-    CHECK(a->status == 200);
-    CHECK(a->body == "hello");
-    CHECK(a->body.capacity() >= a->body.size() + 64);
-    CHECK(a->headers.get("X-TWO") == "2");
-    CHECK(a->last_byte_at.time_since_epoch().count() > 0);
-    const auto sent = there.requests.at(0);
+    auto request = make_post_request(stub.server.url("/a?b=c#fragment"), R"({"x":1})");
+    request.headers.set("Content-Type", "application/json");
+    request.headers.set("Host", "elsewhere");
+    const auto result = send(request);
+    REQUIRE(result.has_value());
+    CHECK(result->status == 200);
+    CHECK(result->body == "hello");
+    CHECK(result->body.capacity() >= result->body.size() + 64);
+    CHECK(result->headers.get("X-TWO") == "2");
+    CHECK(result->last_byte_at.time_since_epoch().count() > 0);
+    const auto sent = stub.requests.at(0);
     CHECK(sent.substr(0, sent.find("\r\n")) == "POST /a?b=c HTTP/1.1");
-    CHECK(sent.find(fmt::format("\r\nHost: 127.0.0.1:{}\r\n", there.server.port())) != std::string::npos);
+    CHECK(sent.find(fmt::format("\r\nHost: 127.0.0.1:{}\r\n", stub.server.port())) != std::string::npos);
     CHECK(sent.find("elsewhere") == std::string::npos);
     CHECK(sent.find("\r\nContent-Length: 7\r\n") != std::string::npos);
     CHECK(sent.find("\r\nUser-Agent: coursegate/0.1\r\n") != std::string::npos);
@@ -51,10 +51,10 @@ TEST_CASE_METHOD(fixture, "nobody listening is not_sent, for every kind of reque
 {
     const auto url = fmt::format("http://127.0.0.1:{}/?key=topsecret", wire::closed_port(loop));
     for (const auto& r : {get(url), make_post_request(url)}) {
-        const auto a = send(r);
-        CHECK(failed_with(a, errc::not_sent));
-        CHECK(is_definitely_unsent(a.error()));
-        CHECK(a.error().detail.find("topsecret") == std::string::npos);
+        const auto result = send(r);
+        CHECK(failed_with(result, errc::not_sent));
+        CHECK(is_definitely_unsent(result.error()));
+        CHECK(result.error().detail.find("topsecret") == std::string::npos);
     }
     const auto unknown = send(get("http://no-such-host.invalid/"));
     CHECK(failed_with(unknown, errc::not_sent));
@@ -65,18 +65,18 @@ TEST_CASE_METHOD(fixture, "nobody listening is not_sent, for every kind of reque
 TEST_CASE_METHOD(fixture, "a client for public addresses connects to no other, by whatever name")
 {
     int connections = 0;
-    scripted_server server(loop, [&](peer& p, int) -> async::task<void> {
+    scripted_server server(loop, [&](peer& connection, int) -> async::task<void> {
         ++connections;
-        co_await p.read_until("\r\n\r\n");
+        co_await connection.read_until("\r\n\r\n");
     });
     client_settings careful;
     careful.public_addresses_only = true;
     for (const std::string host : {"127.0.0.1", "localhost", "127.1", "[::ffff:127.0.0.1]", "0"}) {
         const auto port = server.url().substr(server.url().rfind(':'));
-        const auto a = send(get("http://" + host + port), careful);
+        const auto result = send(get("http://" + host + port), careful);
         INFO(host);
-        REQUIRE(failed_with(a, errc::not_sent));
-        CHECK_THAT(a.error().detail, Catch::Contains("private network"));
+        REQUIRE(failed_with(result, errc::not_sent));
+        CHECK_THAT(result.error().detail, Catch::Contains("private network"));
     }
     CHECK(connections == 0);
 }
@@ -86,9 +86,9 @@ TEST_CASE_METHOD(fixture, "a request that went out without a whole response has 
     const std::vector<std::pair<std::string, scripted_server::script>> cases = {
         {"closed after the request", respond_and_close("")},
         {"reset after the request",
-            [](peer& p, int) -> async::task<void> {
-                const auto request = co_await p.read_until("\r\n\r\n");
-                p.reset();
+            [](peer& connection, int) -> async::task<void> {
+                const auto request = co_await connection.read_until("\r\n\r\n");
+                connection.reset();
             }},
         {"closed unread", [](peer&, int) -> async::task<void> { co_return; }},
         {"half a status line", respond_and_close("HTTP/1.1 20")},
@@ -165,30 +165,30 @@ TEST_CASE_METHOD(fixture, "every way to end a body is understood")
     };
     for (const auto& [text, body] : cases) {
         INFO(text.substr(0, 120));
-        const auto a = send_to_script(respond_and_close(text));
-        REQUIRE(a.has_value());
-        CHECK((a->body == body));
-        CHECK(a->body.capacity() >= a->body.size() + 64);
-        CHECK_FALSE(a->headers.has("Link"));
-        CHECK_FALSE(a->headers.has("Trailer"));
-        CHECK(a->headers.get("Content-Encoding") != "gzip");
+        const auto result = send_to_script(respond_and_close(text));
+        REQUIRE(result.has_value());
+        CHECK((result->body == body));
+        CHECK(result->body.capacity() >= result->body.size() + 64);
+        CHECK_FALSE(result->headers.has("Link"));
+        CHECK_FALSE(result->headers.has("Trailer"));
+        CHECK(result->headers.get("Content-Encoding") != "gzip");
     }
 }
 
 TEST_CASE_METHOD(fixture, "a response to HEAD has no body, whatever its head says")
 {
-    stub_server there(
+    stub_server stub(
         loop, [](const std::string&, int) { return "HTTP/1.1 200 OK\r\nContent-Length: 500\r\n\r\n"; });
     client web(loop.get_executor());
     for (int i = 0; i < 2; ++i) {
-        auto r = get(there.server.url());
+        auto r = get(stub.server.url());
         r.method = "HEAD";
-        const auto a = send(web, r);
-        REQUIRE(a.has_value());
-        CHECK(a->body.empty());
-        CHECK(a->headers.get("Content-Length") == "500");
+        const auto result = send(web, r);
+        REQUIRE(result.has_value());
+        CHECK(result->body.empty());
+        CHECK(result->headers.get("Content-Length") == "500");
     }
-    CHECK(there.server.accepted() == 1);
+    CHECK(stub.server.accepted() == 1);
 }
 
 TEST_CASE_METHOD(fixture, "gzip that is broken, cut or not gzip is a bad response")
@@ -220,13 +220,13 @@ TEST_CASE_METHOD(fixture, "a response larger than allowed is stopped, also one t
             ok_response(bomb, "Content-Encoding: gzip\r\n")})
     {
         scripted_server server(loop, respond_and_close(text));
-        auto r = get(server.url());
-        r.max_response_bytes = 1000;
-        CHECK(failed_with(send(r), errc::too_large));
+        auto request = get(server.url());
+        request.max_response_bytes = 1000;
+        CHECK(failed_with(send(request), errc::too_large));
         if (text.find("99999999999") != std::string::npos)
             continue; // promised and never sent
-        r.truncate_response = true;
-        const auto cut = send(r);
+        request.truncate_response = true;
+        const auto cut = send(request);
         REQUIRE(cut.has_value());
         CHECK(cut->status == 200);
         CHECK(cut->body.size() == 1000);
@@ -242,32 +242,33 @@ TEST_CASE_METHOD(fixture, "a response larger than allowed is stopped, also one t
 
 TEST_CASE_METHOD(fixture, "a connection is kept and used again, and not kept when the response says so")
 {
-    stub_server there(loop,
+    stub_server stub(loop,
         [](const std::string&, int n) { return ok_response("x", n == 3 ? "Connection: close\r\n" : ""); });
     client web(loop.get_executor());
     for (int i = 0; i < 3; ++i)
-        CHECK(send(web, get(there.server.url())).has_value());
-    CHECK(there.server.accepted() == 1);
-    CHECK(send(web, get(there.server.url())).has_value());
-    CHECK(there.server.accepted() == 2);
+        CHECK(send(web, get(stub.server.url())).has_value());
+    CHECK(stub.server.accepted() == 1);
+    CHECK(send(web, get(stub.server.url())).has_value());
+    CHECK(stub.server.accepted() == 2);
 
     client_settings impatient;
     impatient.keep_idle = 0ms;
     client other(loop.get_executor(), impatient);
-    CHECK(send(other, get(there.server.url())).has_value());
-    CHECK(send(other, get(there.server.url())).has_value());
-    CHECK(there.server.accepted() == 4);
+    CHECK(send(other, get(stub.server.url())).has_value());
+    CHECK(send(other, get(stub.server.url())).has_value());
+    CHECK(stub.server.accepted() == 4);
 }
 
 TEST_CASE_METHOD(fixture, "a connection with something unread on it is not used again")
 {
     int connections = 0;
-    scripted_server server(loop, [&](peer& p, int n) -> async::task<void> {
-        connections = n;
-        auto request = co_await p.read_until("\r\n\r\n");
-        co_await p.send(
-            ok_response("first") + (n == 1 ? "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nsecret" : ""));
-        request = co_await p.read_until("\r\n\r\n");
+    scripted_server server(loop, [&](peer& connection, int connection_number) -> async::task<void> {
+        connections = connection_number;
+        auto request = co_await connection.read_until("\r\n\r\n");
+        co_await connection.send(
+            ok_response("first") +
+            (connection_number == 1 ? "HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nsecret" : ""));
+        request = co_await connection.read_until("\r\n\r\n");
     });
     client web(loop.get_executor());
     for (int i = 0; i < 2; ++i) {
@@ -281,10 +282,10 @@ TEST_CASE_METHOD(fixture, "a connection with something unread on it is not used 
 TEST_CASE_METHOD(fixture, "a kept connection that the server has closed is noticed before it is used")
 {
     bool closed = false;
-    scripted_server server(loop, [&](peer& p, int) -> async::task<void> {
-        const auto request = co_await p.read_until("\r\n\r\n");
-        co_await p.send(ok_response("x"));
-        p.socket.close();
+    scripted_server server(loop, [&](peer& connection, int) -> async::task<void> {
+        const auto request = co_await connection.read_until("\r\n\r\n");
+        co_await connection.send(ok_response("x"));
+        connection.socket.close();
         closed = true;
     });
     client web(loop.get_executor());
@@ -292,8 +293,8 @@ TEST_CASE_METHOD(fixture, "a kept connection that the server has closed is notic
         const auto a = send(web, make_post_request(server.url()));
         REQUIRE(a.has_value());
         testkit::run(loop, [&]() -> async::task<void> {
-            const bool came = co_await testkit::eventually_async(20s, [&] { return closed; });
-            CHECK(came);
+            const bool has_happened = co_await testkit::eventually_async(20s, [&] { return closed; });
+            CHECK(has_happened);
         });
         closed = false;
     }
@@ -307,17 +308,17 @@ TEST_CASE_METHOD(fixture,
     "outcome")
 {
     int effects = 0;
-    const auto script = [&](peer& p, int n) -> async::task<void> {
-        auto request = co_await p.read_until("\r\n\r\n");
+    const auto script = [&](peer& connection, int connection_number) -> async::task<void> {
+        auto request = co_await connection.read_until("\r\n\r\n");
         ++effects;
-        co_await p.send(ok_response("x"));
-        if (n == 1) {
-            request = co_await p.read_until("\r\n\r\n");
+        co_await connection.send(ok_response("x"));
+        if (connection_number == 1) {
+            request = co_await connection.read_until("\r\n\r\n");
             ++effects; // done, but nobody hears of it
-            p.reset();
+            connection.reset();
         }
         else
-            request = co_await p.read_until("\r\n\r\n");
+            request = co_await connection.read_until("\r\n\r\n");
     };
     SECTION("POST")
     {

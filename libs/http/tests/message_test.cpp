@@ -14,61 +14,61 @@ using namespace coursegate::http;
 
 TEST_CASE("header names compare without case, set replaces, add repeats")
 {
-    headers h;
-    h.add("Set-Cookie", "a=1");
-    h.add("set-cookie", "b=2");
-    h.set("X-One", "1");
-    CHECK(h.get("SET-COOKIE") == "a=1");
-    CHECK(h.all().size() == 3);
-    h.set("SET-COOKIE", "c=3");
-    CHECK(h.all().size() == 2);
-    CHECK(h.get("Set-Cookie") == "c=3");
-    h.remove("x-one");
-    CHECK_FALSE(h.get("X-One"));
-    CHECK_FALSE(h.has("X-One"));
-    CHECK(h.has("set-cookie"));
+    headers fields;
+    fields.add("Set-Cookie", "a=1");
+    fields.add("set-cookie", "b=2");
+    fields.set("X-One", "1");
+    CHECK(fields.get("SET-COOKIE") == "a=1");
+    CHECK(fields.all().size() == 3);
+    fields.set("SET-COOKIE", "c=3");
+    CHECK(fields.all().size() == 2);
+    CHECK(fields.get("Set-Cookie") == "c=3");
+    fields.remove("x-one");
+    CHECK_FALSE(fields.get("X-One"));
+    CHECK_FALSE(fields.has("X-One"));
+    CHECK(fields.has("set-cookie"));
 }
 
 TEST_CASE("header injection is rejected")
 {
-    headers h;
-    CHECK_THROWS_AS(h.set("X", "a\r\nEvil: 1"), std::invalid_argument);
-    CHECK_THROWS_AS(h.add("X", "a\nb"), std::invalid_argument);
-    CHECK_THROWS_AS(h.add("X", std::string("a\0b", 3)), std::invalid_argument);
-    CHECK_THROWS_AS(h.add("X: y", "a"), std::invalid_argument);
-    CHECK_THROWS_AS(h.add("", "a"), std::invalid_argument);
+    headers fields;
+    CHECK_THROWS_AS(fields.set("X", "a\r\nEvil: 1"), std::invalid_argument);
+    CHECK_THROWS_AS(fields.add("X", "a\nb"), std::invalid_argument);
+    CHECK_THROWS_AS(fields.add("X", std::string("a\0b", 3)), std::invalid_argument);
+    CHECK_THROWS_AS(fields.add("X: y", "a"), std::invalid_argument);
+    CHECK_THROWS_AS(fields.add("", "a"), std::invalid_argument);
     try {
-        h.set("Authorization", "Bearer topsecret\n");
+        fields.set("Authorization", "Bearer topsecret\n");
         FAIL("accepted");
     }
     catch (const std::invalid_argument& e) {
         CHECK(std::string(e.what()).find("topsecret") == std::string::npos);
     }
-    CHECK(h.all().empty());
+    CHECK(fields.all().empty());
 }
 
 TEST_CASE("queries are decoded, and never throw")
 {
-    const auto q = query::parse("a=1&b=%20x+y&c&=d&e=f=g&a=2&%D1%8F=%zz&h=%&&i=%4");
-    CHECK(q.get("a") == "1");
-    CHECK(q.get_all("a") == std::vector<std::string>{"1", "2"});
-    CHECK(q.get("b") == " x y");
-    CHECK(q.get("c") == "");
-    CHECK(q.get("") == "d");
-    CHECK(q.get("e") == "f=g");
-    CHECK(q.get("я") == "%zz");
-    CHECK(q.get("h") == "%");
-    CHECK(q.get("i") == "%4");
-    CHECK_FALSE(q.get("nothing"));
+    const auto parsed = query::parse("a=1&b=%20x+y&c&=d&e=f=g&a=2&%D1%8F=%zz&h=%&&i=%4");
+    CHECK(parsed.get("a") == "1");
+    CHECK(parsed.get_all("a") == std::vector<std::string>{"1", "2"});
+    CHECK(parsed.get("b") == " x y");
+    CHECK(parsed.get("c") == "");
+    CHECK(parsed.get("") == "d");
+    CHECK(parsed.get("e") == "f=g");
+    CHECK(parsed.get("я") == "%zz");
+    CHECK(parsed.get("h") == "%");
+    CHECK(parsed.get("i") == "%4");
+    CHECK_FALSE(parsed.get("nothing"));
     CHECK(query::parse("").all().empty());
 }
 
 TEST_CASE("response helpers set their status and headers")
 {
-    const auto e = response::error(409, "duplicate", "There is one already.", "email");
-    CHECK(e.status == 409);
-    CHECK(e.headers.get("Content-Type") == "application/json; charset=utf-8");
-    CHECK(nlohmann::json::parse(e.body) ==
+    const auto reply = response::error(409, "duplicate", "There is one already.", "email");
+    CHECK(reply.status == 409);
+    CHECK(reply.headers.get("Content-Type") == "application/json; charset=utf-8");
+    CHECK(nlohmann::json::parse(reply.body) ==
           nlohmann::json({{"error", "duplicate"}, {"message", "There is one already."}, {"field", "email"}}));
     CHECK_FALSE(nlohmann::json::parse(response::error(400, "x", "y").body).contains("field"));
     CHECK(response::redirect("/there").status == 303);
@@ -83,8 +83,8 @@ std::vector<sse_event> parse_in_chunks(const std::string& text, std::size_t chun
 {
     std::vector<sse_event> out;
     for (std::size_t at = 0; at < text.size(); at += chunk)
-        parser.parse_chunk(std::string_view(text).substr(at, chunk), [&](const sse_event& e) {
-            out.push_back(e);
+        parser.parse_chunk(std::string_view(text).substr(at, chunk), [&](const sse_event& event) {
+            out.push_back(event);
             return true;
         });
     return out;
@@ -108,22 +108,22 @@ TEST_CASE("events are read back the same however they are cut")
     std::string text = "\xEF\xBB\xBF: hello\n\n";
     std::vector<sse_event> sent;
     for (int i = 0; i < 200; ++i) {
-        sse_event e;
-        e.id = std::to_string(i) + "." + std::to_string(random() % 1000);
-        e.event = i % 3 ? "kind" + std::to_string(i % 5) : "";
+        sse_event event;
+        event.id = std::to_string(i) + "." + std::to_string(random() % 1000);
+        event.event = i % 3 ? "kind" + std::to_string(i % 5) : "";
         for (unsigned n = random() % 40; n > 0; --n)
-            e.data += "ab \n:я{}"[random() % 8];
-        sent.push_back(e);
-        text += format_sse(e) + (i % 7 ? "" : sse_comment());
+            event.data += "ab \n:я{}"[random() % 8];
+        sent.push_back(event);
+        text += format_sse(event) + (i % 7 ? "" : sse_comment());
     }
     for (const std::size_t chunk : {1U, 2U, 3U, 7U, 100U, 100'000U}) {
         sse_parser parser;
-        const auto got = parse_in_chunks(text, chunk, parser);
-        REQUIRE(got.size() == sent.size());
+        const auto received = parse_in_chunks(text, chunk, parser);
+        REQUIRE(received.size() == sent.size());
         for (std::size_t i = 0; i < sent.size(); ++i) {
-            CHECK(got[i].id == sent[i].id);
-            CHECK(got[i].event == sent[i].event);
-            CHECK(got[i].data == sent[i].data);
+            CHECK(received[i].id == sent[i].id);
+            CHECK(received[i].event == sent[i].event);
+            CHECK(received[i].data == sent[i].data);
         }
         CHECK(parser.last_id() == sent.back().id);
         CHECK(parser.dropped_count() == 0);
@@ -133,17 +133,17 @@ TEST_CASE("events are read back the same however they are cut")
 TEST_CASE("edge cases of the event stream format")
 {
     sse_parser parser;
-    const auto got =
+    const auto received =
         parse_in_chunks("data:no space\r\rdata\ndata\n\nid: 5\n\nevent: lost\n\ndata: kept id\r\n\r\n"
                         "unknown: x\nretry: 10\ndata:  two spaces\n\ndata: unfinished",
             5, parser);
-    REQUIRE(got.size() == 4);
-    CHECK(got[0].data == "no space");
-    CHECK(got[1].data == "\n");
-    CHECK(got[2].data == "kept id");
-    CHECK(got[2].id == "5");
-    CHECK(got[2].event.empty());
-    CHECK(got[3].data == " two spaces");
+    REQUIRE(received.size() == 4);
+    CHECK(received[0].data == "no space");
+    CHECK(received[1].data == "\n");
+    CHECK(received[2].data == "kept id");
+    CHECK(received[2].id == "5");
+    CHECK(received[2].event.empty());
+    CHECK(received[3].data == " two spaces");
 }
 
 TEST_CASE("an event or line without an end is dropped, and what follows is read")
@@ -153,12 +153,12 @@ TEST_CASE("an event or line without an end is dropped, and what follows is read"
         std::string many;
         for (int i = 0; i < 50; ++i)
             many += "data: 12345\n";
-        const auto got = parse_in_chunks(
+        const auto received = parse_in_chunks(
             "data: " + std::string(5000, 'x') + "\n\ndata: good\n\n" + many + "\ndata: fine\n\n", chunk,
             parser);
-        REQUIRE(got.size() == 2);
-        CHECK(got[0].data == "good");
-        CHECK(got[1].data == "fine");
+        REQUIRE(received.size() == 2);
+        CHECK(received[0].data == "good");
+        CHECK(received[1].data == "fine");
         CHECK(parser.dropped_count() == 2);
     }
 }

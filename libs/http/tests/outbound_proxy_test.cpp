@@ -17,8 +17,8 @@ struct proxy_fixture : fixture
     {
         auto r = get(target.server.url());
         r.destination = to;
-        const auto got = send(web, r);
-        return got ? got->body : got.error().detail;
+        const auto received = send(web, r);
+        return received ? received->body : received.error().detail;
     }
 
     std::string to_connect = "HTTP/1.0 200 Connection established\r\n\r\n";
@@ -61,10 +61,10 @@ TEST_CASE_METHOD(proxy_fixture, "a failing proxy means not sent, and is never by
         "HTTP/1.1 403 YW5uYTpwQHNz\r\n\r\n", "SSH-2.0\r\n\r\n", std::string(20'000, 'x'),
         "HTTP/1.1 200 and then silence");
     settings.connect_timeout = 300ms;
-    const auto got = send(make_post_request(target.server.url()), settings);
-    REQUIRE(failed_with(got, errc::not_sent));
-    CHECK(got.error().detail.find("proxy: ") != std::string::npos);
-    CHECK(got.error().detail.find("YW5u") == std::string::npos);
+    const auto received = send(make_post_request(target.server.url()), settings);
+    REQUIRE(failed_with(received, errc::not_sent));
+    CHECK(received.error().detail.find("proxy: ") != std::string::npos);
+    CHECK(received.error().detail.find("YW5u") == std::string::npos);
     CHECK(target.requests.empty());
 }
 

@@ -19,17 +19,17 @@ struct guarded_upload
 
     route as_route()
     {
-        auto out = make_route("POST", "/upload", [](request& r) -> async::task<response> {
-            co_return response::text(
-                200, r.query.get("long") ? std::string(16'000'000, 'x') : std::to_string(r.body.size()));
+        auto out = make_route("POST", "/upload", [](request& request) -> async::task<response> {
+            co_return response::text(200, request.query.get("long") ? std::string(16'000'000, 'x')
+                                                                    : std::to_string(request.body.size()));
         });
         out.body_limit = 100'000;
-        out.admit = [this](request& r, std::size_t bytes) -> async::task<admission> {
+        out.admit = [this](request& request, std::size_t bytes) -> async::task<admission> {
             asked.push_back(bytes);
-            if (r.headers.has("Broken"))
+            if (request.headers.has("Broken"))
                 throw base::dependency_down("the database");
             admission verdict;
-            if (r.headers.has("Known"))
+            if (request.headers.has("Known"))
                 held = verdict.held = std::make_shared<int>();
             else
                 verdict.refusal = response::text(413, "who are you?");
@@ -55,8 +55,8 @@ TEST_CASE("more than 4 KB are read only from a sender whom the route admits")
 {
     guarded_upload upload;
     server_settings settings;
-    settings.render_error = [](const request&, response& r) { r.body = "reworded"; };
-    test_server s({upload.as_route()}, settings);
+    settings.render_error = [](const request&, response& reply) { reply.body = "reworded"; };
+    test_server site({upload.as_route()}, settings);
     const std::string chunked = "Transfer-Encoding: chunked";
     const std::vector<std::tuple<std::string, std::string, std::size_t>> cases{
         // the request, the response, and the bytes that the check is asked for
@@ -73,12 +73,13 @@ TEST_CASE("more than 4 KB are read only from a sender whom the route admits")
     for (const auto& [sent, reply, bytes] : cases) {
         INFO(sent.substr(0, 100));
         upload.asked.clear();
-        std::string got;
-        s.send_raw(sent, [&](const wire::reply& r) { got = std::to_string(r.status) + " " + r.body; });
-        CHECK(got == reply);
+        std::string received;
+        site.send_raw(
+            sent, [&](const wire::reply& r) { received = std::to_string(r.status) + " " + r.body; });
+        CHECK(received == reply);
         CHECK(upload.asked == std::vector<std::size_t>(bytes > 0 ? 1 : 0, bytes));
     }
-    s.send_raw(upload_head("Content-Length: 5000\r\nBroken: 1"),
+    site.send_raw(upload_head("Content-Length: 5000\r\nBroken: 1"),
         [](const wire::reply& r) { CHECK(r.status == 503); });
 }
 
@@ -88,8 +89,8 @@ TEST_CASE("an admitted body holds its reservation until the handler has ended, a
     guarded_upload upload;
     server_settings settings;
     settings.read_deadline = 1s;
-    test_server s({upload.as_route()}, settings);
-    s.run([&](server& site) -> async::task<void> {
+    test_server harness({upload.as_route()}, settings);
+    harness.run([&](server& site) -> async::task<void> {
         const auto head = upload_head("Content-Length: 5000\r\nKnown: 1\r\nExpect: 100-continue", "?long=1");
         const auto reader = co_await dial(site.port());
         co_await reader->send(head);
@@ -117,8 +118,8 @@ TEST_CASE("a file that does not arrive loses its reservation early, and one that
     route.body_limit = 1'000'000;
     server_settings settings;
     settings.read_deadline = 1h;
-    test_server s({route}, settings);
-    s.run([&](server& site) -> async::task<void> {
+    test_server harness({route}, settings);
+    harness.run([&](server& site) -> async::task<void> {
         const auto head = upload_head("Content-Length: 1000000\r\nKnown: 1");
         const auto steady = co_await dial(site.port());
         co_await steady->send(head + std::string(100'000, 'b'));
@@ -138,8 +139,8 @@ TEST_CASE("a small chunked file need not keep the pace of the route's largest")
     route.body_limit = 64 << 20;
     server_settings settings;
     settings.read_deadline = 60s;
-    test_server s({route}, settings);
-    s.run([&](server& site) -> async::task<void> {
+    test_server harness({route}, settings);
+    harness.run([&](server& site) -> async::task<void> {
         const auto chunked = co_await dial(site.port());
         co_await chunked->send(
             upload_head("Transfer-Encoding: chunked\r\nKnown: 1") + "40000\r\n" + std::string(0x40000, 'b'));

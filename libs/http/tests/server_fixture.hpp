@@ -33,8 +33,8 @@ inline route text_route(std::string method, std::string pattern, std::string tex
 
 inline route echo_route(std::string pattern)
 {
-    return make_route("POST", std::move(pattern), [](request& r) -> async::task<response> {
-        co_return response::text(200, std::to_string(r.body.size()) + ":" + r.body);
+    return make_route("POST", std::move(pattern), [](request& request) -> async::task<response> {
+        co_return response::text(200, std::to_string(request.body.size()) + ":" + request.body);
     });
 }
 
@@ -81,9 +81,9 @@ private:
     std::vector<route> routes_;
 };
 
-inline std::string get(const std::string& target, const std::string& more = {})
+inline std::string get(const std::string& target, const std::string& extra_headers = {})
 {
-    return "GET " + target + " HTTP/1.1\r\nHost: x\r\n" + more + "\r\n";
+    return "GET " + target + " HTTP/1.1\r\nHost: x\r\n" + extra_headers + "\r\n";
 }
 
 inline async::task<void> expect_body(wire::peer& client, std::string body)
@@ -112,8 +112,8 @@ inline async::task<void> expect_head(wire::peer& client, std::string head)
 
 inline async::task<void> expect_soon(const bool& flag)
 {
-    const bool came = co_await testkit::eventually_async(10s, [&flag] { return flag; });
-    CHECK(came);
+    const bool is_set = co_await testkit::eventually_async(10s, [&flag] { return flag; });
+    CHECK(is_set);
 }
 
 inline std::string error_of(const wire::reply& reply)

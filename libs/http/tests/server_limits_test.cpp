@@ -32,21 +32,21 @@ TEST_CASE("oversized headers and bodies get an error response, not just a discon
         {extensions, 413},
         {chunked + "0\r\nX-Trailer: " + std::string(60'000, 't'), 400},
     };
-    test_server s({echo_route("/echo")}, limits);
-    s.run([&](server& site) -> async::task<void> {
+    test_server harness({echo_route("/echo")}, limits);
+    harness.run([&](server& site) -> async::task<void> {
         for (const auto& [text, status] : cases) {
             INFO(text.substr(0, 100));
-            const auto p = co_await dial(site.port());
-            co_await p->send(text);
-            const auto r = co_await p->read_reply();
+            const auto client = co_await dial(site.port());
+            co_await client->send(text);
+            const auto r = co_await client->read_reply();
             CHECK(r.status == status);
-            co_await p->read_all();
-            CHECK_FALSE(p->was_reset);
+            co_await client->read_all();
+            CHECK_FALSE(client->was_reset);
         }
-        const auto p = co_await dial(site.port());
-        co_await p->send(
+        const auto client = co_await dial(site.port());
+        co_await client->send(
             "POST /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n" + std::string(1000, 'b'));
-        co_await expect_body(*p, "1000:" + std::string(1000, 'b'));
+        co_await expect_body(*client, "1000:" + std::string(1000, 'b'));
     });
 }
 
@@ -54,25 +54,25 @@ TEST_CASE("a header or body that drips is cut at the deadline, however steadily 
 {
     server_settings limits;
     limits.read_deadline = 150ms;
-    test_server s({echo_route("/echo")}, limits);
-    s.run([](server& site) -> async::task<void> {
+    test_server harness({echo_route("/echo")}, limits);
+    harness.run([](server& site) -> async::task<void> {
         for (const std::string start : {"POST /echo HTTP/1.1\r\nHost: x\r\nX-Slow: ",
                  "POST /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\n"})
         {
-            const auto p = co_await dial(site.port());
+            const auto client = co_await dial(site.port());
             const auto began = std::chrono::steady_clock::now();
-            co_await p->send(start);
-            boost::asio::steady_timer drop(p->socket.get_executor());
+            co_await client->send(start);
+            boost::asio::steady_timer drop(client->socket.get_executor());
             bool cut = false;
             // Drips until the response is there.
             while (!cut && std::chrono::steady_clock::now() - began < 10s) {
-                co_await p->send("a");
+                co_await client->send("a");
                 drop.expires_after(10ms);
                 co_await drop.async_wait(boost::asio::use_awaitable);
-                cut = p->socket.available() > 0;
+                cut = client->socket.available() > 0;
             }
             CHECK(cut);
-            co_await expect_status(*p, 408);
+            co_await expect_status(*client, 408);
             CHECK(std::chrono::steady_clock::now() - began >= 140ms);
         }
     });
@@ -83,14 +83,14 @@ TEST_CASE("a connection without a request is closed silently after its deadline"
     server_settings limits;
     limits.read_deadline = 100ms;
     limits.idle_deadline = 100ms;
-    test_server s({text_route("GET", "/", "ok")}, limits);
-    s.run([](server& site) -> async::task<void> {
-        auto p = co_await dial(site.port());
-        co_await expect_rest(*p, "");
-        p = co_await dial(site.port());
-        co_await p->send(get("/"));
-        co_await expect_body(*p, "ok");
-        co_await expect_rest(*p, "");
+    test_server harness({text_route("GET", "/", "ok")}, limits);
+    harness.run([](server& site) -> async::task<void> {
+        auto client = co_await dial(site.port());
+        co_await expect_rest(*client, "");
+        client = co_await dial(site.port());
+        co_await client->send(get("/"));
+        co_await expect_body(*client, "ok");
+        co_await expect_rest(*client, "");
     });
 }
 
@@ -99,22 +99,22 @@ TEST_CASE("a handler that times out is cancelled and its caller gets an error")
     server_settings limits;
     limits.handler_deadline = 100ms;
     bool cancelled = false;
-    test_server s({make_route("GET", "/",
-                      [&](request&) -> async::task<response> {
-                          try {
-                              co_await async::sleep_for(1h);
-                          }
-                          catch (const std::exception&) {
-                              cancelled = true;
-                              throw;
-                          }
-                          co_return response{};
-                      })},
+    test_server site({make_route("GET", "/",
+                         [&](request&) -> async::task<response> {
+                             try {
+                                 co_await async::sleep_for(1h);
+                             }
+                             catch (const std::exception&) {
+                                 cancelled = true;
+                                 throw;
+                             }
+                             co_return response{};
+                         })},
         limits);
-    s.send_raw(get("/"), [](auto r) {
-        CHECK(r.status == 503);
-        CHECK(error_of(r) == "too_slow");
-        CHECK(r.headers["connection"] == "close");
+    site.send_raw(get("/"), [](auto reply) {
+        CHECK(reply.status == 503);
+        CHECK(error_of(reply) == "too_slow");
+        CHECK(reply.headers["connection"] == "close");
     });
     CHECK(cancelled);
 }
@@ -126,8 +126,8 @@ TEST_CASE("connections are limited per address, except for a trusted proxy")
     limits.connections_per_address = 1;
     if (is_proxy)
         limits.trusted_proxies = {"127.0.0.1"};
-    test_server s({text_route("GET", "/", "ok")}, limits);
-    s.run([is_proxy](server& site) -> async::task<void> {
+    test_server harness({text_route("GET", "/", "ok")}, limits);
+    harness.run([is_proxy](server& site) -> async::task<void> {
         const auto first = co_await dial(site.port());
         co_await first->send(get("/"));
         co_await expect_body(*first, "ok");
@@ -156,8 +156,8 @@ TEST_CASE("behind a proxy each client has only so many connections, however many
     server_settings limits;
     limits.connections_per_address = 2;
     limits.trusted_proxies = {"127.0.0.1"};
-    test_server s({text_route("GET", "/", "ok")}, limits);
-    s.run([](server& site) -> async::task<void> {
+    test_server harness({text_route("GET", "/", "ok")}, limits);
+    harness.run([](server& site) -> async::task<void> {
         std::vector<std::shared_ptr<wire::peer>> open;
         const auto status_for = [&](std::string client) -> async::task<int> {
             open.push_back(co_await dial(site.port()));
@@ -185,17 +185,17 @@ TEST_CASE("behind a proxy each client has only so many connections, however many
 TEST_CASE("a body above the route's limit is rejected before it arrives")
 {
     int served_bodies = 0;
-    const auto count = [&](request& r) -> async::task<response> {
+    const auto count = [&](request& request) -> async::task<response> {
         ++served_bodies;
-        co_return response::text(200, std::to_string(r.body.size()));
+        co_return response::text(200, std::to_string(request.body.size()));
     };
     server_settings limits;
     limits.body_limit = 100;
     limits.query_fields = 3;
-    test_server s({route{"POST", "/little", count, 10}, route{"POST", "/much", count, 2048},
-                      route{"POST", "/usual", count}},
+    test_server harness({route{"POST", "/little", count, 10}, route{"POST", "/much", count, 2048},
+                            route{"POST", "/usual", count}},
         limits);
-    s.run([&](server& site) -> async::task<void> {
+    harness.run([&](server& site) -> async::task<void> {
         const auto head = [](const std::string& path, std::size_t length) {
             return "POST " + path + " HTTP/1.1\r\nHost: x\r\nContent-Length: " + std::to_string(length) +
                    "\r\n\r\n";
@@ -204,27 +204,27 @@ TEST_CASE("a body above the route's limit is rejected before it arrives")
             {"/little", 10}, {"/much", 2048}, {"/usual", 100}};
         for (const auto& [path, limit] : routes) {
             INFO(path);
-            auto p = co_await dial(site.port());
-            co_await p->send(head(path, limit) + std::string(limit, 'b'));
-            co_await expect_body(*p, std::to_string(limit));
-            co_await p->send(head(path, limit + 1)); // and nothing of the body
-            const auto r = co_await p->read_reply();
+            auto client = co_await dial(site.port());
+            co_await client->send(head(path, limit) + std::string(limit, 'b'));
+            co_await expect_body(*client, std::to_string(limit));
+            co_await client->send(head(path, limit + 1)); // and nothing of the body
+            const auto r = co_await client->read_reply();
             CHECK(r.status == 413);
             CHECK(error_of(r) == "body_too_large");
-            p = co_await dial(site.port());
-            co_await p->send("POST " + path + " HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n" +
-                             fmt::format("{:x}\r\n", limit + 1) + std::string(limit + 1, 'b') +
-                             "\r\n0\r\n\r\n");
-            co_await expect_status(*p, 413);
+            client = co_await dial(site.port());
+            co_await client->send(
+                "POST " + path + " HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n" +
+                fmt::format("{:x}\r\n", limit + 1) + std::string(limit + 1, 'b') + "\r\n0\r\n\r\n");
+            co_await expect_status(*client, 413);
         }
         CHECK(served_bodies == 3);
         // A client that sends all of a large file before reading still gets the response, not a reset.
-        const auto p = co_await dial(site.port());
-        co_await p->send(head("/little", 3'000'000) + std::string(3'000'000, 'b'));
-        const auto r = co_await p->read_reply();
+        const auto client = co_await dial(site.port());
+        co_await client->send(head("/little", 3'000'000) + std::string(3'000'000, 'b'));
+        const auto r = co_await client->read_reply();
         CHECK(r.status == 413);
         CHECK(r.body.find("at most 10 bytes") != std::string::npos);
-        CHECK_FALSE(p->was_reset);
+        CHECK_FALSE(client->was_reset);
         const auto asking = co_await dial(site.port());
         co_await asking->send(get("/little?a&b&c"));
         co_await expect_status(*asking, 405);
@@ -237,8 +237,8 @@ TEST_CASE("a connection above the limit is asked to retry later")
 {
     server_settings limits;
     limits.max_connections = 2;
-    test_server s({text_route("GET", "/", "ok")}, limits);
-    s.run([](server& site) -> async::task<void> {
+    test_server harness({text_route("GET", "/", "ok")}, limits);
+    harness.run([](server& site) -> async::task<void> {
         auto first = co_await dial(site.port());
         const auto second = co_await dial(site.port());
         for (const auto& p : {first, second}) {
@@ -281,8 +281,8 @@ TEST_CASE("a low open file limit lowers the connection limit, and this is logged
     };
     const limited files(512 + 1);
     const testkit::captured_log log;
-    test_server s({text_route("GET", "/", "ok")});
-    s.run([](server& site) -> async::task<void> {
+    test_server harness({text_route("GET", "/", "ok")});
+    harness.run([](server& site) -> async::task<void> {
         const auto first = co_await dial(site.port());
         co_await first->send(get("/"));
         co_await expect_body(*first, "ok");
@@ -299,8 +299,8 @@ TEST_CASE("the last tenth of the connections is for addresses that have few")
     limits.max_connections = 40;
     limits.connections_per_address = 20;
     limits.trusted_proxies = {"127.0.0.1"};
-    test_server s({text_route("GET", "/", "ok")}, limits);
-    s.run([](server& site) -> async::task<void> {
+    test_server harness({text_route("GET", "/", "ok")}, limits);
+    harness.run([](server& site) -> async::task<void> {
         std::vector<std::shared_ptr<wire::peer>> open;
         for (int i = 1; i <= 37; ++i) {
             const auto client = "203.0.113." + std::to_string(i == 37 ? 9 : i % 2);
@@ -318,8 +318,8 @@ TEST_CASE("a request has at most a hundred header fields, however short they are
     std::string fields;
     for (int i = 0; i < count; ++i)
         fields += "a:\r\n";
-    test_server s({text_route("GET", "/", "ok")});
-    s.run([&](server& site) -> async::task<void> {
+    test_server harness({text_route("GET", "/", "ok")});
+    harness.run([&](server& site) -> async::task<void> {
         const auto client = co_await dial(site.port());
         co_await client->send(get("/", fields));
         const auto r = co_await client->read_reply();

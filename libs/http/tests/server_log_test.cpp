@@ -12,19 +12,20 @@ using testkit::captured_log;
 
 TEST_CASE("a valid request ID is reused, and generated otherwise")
 {
-    test_server s({make_route("GET", "/",
-        [](request& r) -> async::task<response> { co_return response::text(200, r.request_id); })});
-    s.run([](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
-        co_await p->send(get("/", "X-Request-Id: abc-1_2.3\r\n") + get("/", "X-Request-Id: a b\r\n") +
-                         get("/") + get("/", "X-Request-Id: " + std::string(65, 'a') + "\r\n"));
-        auto r = co_await p->read_reply();
-        CHECK(r.body == "abc-1_2.3");
-        CHECK(r.headers["x-request-id"] == "abc-1_2.3");
+    test_server harness({make_route("GET", "/", [](request& request) -> async::task<response> {
+        co_return response::text(200, request.request_id);
+    })});
+    harness.run([](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send(get("/", "X-Request-Id: abc-1_2.3\r\n") + get("/", "X-Request-Id: a b\r\n") +
+                              get("/") + get("/", "X-Request-Id: " + std::string(65, 'a') + "\r\n"));
+        auto reply = co_await client->read_reply();
+        CHECK(reply.body == "abc-1_2.3");
+        CHECK(reply.headers["x-request-id"] == "abc-1_2.3");
         for (int i = 0; i < 3; ++i) {
-            r = co_await p->read_reply();
-            CHECK(r.body.size() == 36);
-            CHECK(r.headers["x-request-id"] == r.body);
+            reply = co_await client->read_reply();
+            CHECK(reply.body.size() == 36);
+            CHECK(reply.headers["x-request-id"] == reply.body);
         }
     });
 }
@@ -32,23 +33,23 @@ TEST_CASE("a valid request ID is reused, and generated otherwise")
 TEST_CASE("the trace id of a request is its caller's, or one of its own, and is in every line about it")
 {
     std::vector<std::string> traces;
-    test_server s({make_route("GET", "/", [&](request& r) -> async::task<response> {
-        traces.push_back(r.traceparent);
+    test_server harness({make_route("GET", "/", [&](request& request) -> async::task<response> {
+        traces.push_back(request.traceparent);
         const captured_log lines;
-        r.log.info("handled");
+        request.log.info("handled");
         co_return response::text(200, lines.lines().back());
     })});
     const std::string callers = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
-    s.run([&](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
-        co_await p->send(
+    harness.run([&](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send(
             get("/", "traceparent: " + callers + "\r\n") + get("/", "traceparent: 00-x\r\n") + get("/"));
         for (int i = 0; i < 3; ++i) {
-            const auto r = co_await p->read_reply();
+            const auto reply = co_await client->read_reply();
             REQUIRE(traces.size() > static_cast<std::size_t>(i));
             const auto trace = base::trace_id_of(traces[static_cast<std::size_t>(i)]);
             CHECK(trace.size() == 32);
-            CHECK(r.body.find("\"trace_id\":\"" + trace + "\"") != std::string::npos);
+            CHECK(reply.body.find("\"trace_id\":\"" + trace + "\"") != std::string::npos);
         }
         CHECK(traces[0] == callers);
         CHECK(traces[1] != traces[2]);
@@ -58,11 +59,11 @@ TEST_CASE("the trace id of a request is its caller's, or one of its own, and is 
 TEST_CASE("an exception in a handler is logged with its detail and answered without")
 {
     const captured_log lines;
-    test_server s({make_route("GET", "/throw",
-                       [](request&) -> async::task<response> {
-                           throw std::runtime_error("the secret recipe");
-                           co_return response{};
-                       }),
+    test_server harness({make_route("GET", "/throw",
+                             [](request&) -> async::task<response> {
+                                 throw std::runtime_error("the secret recipe");
+                                 co_return response{};
+                             }),
         make_route("GET", "/odd",
             [](request&) -> async::task<response> {
                 throw 7;
@@ -70,18 +71,19 @@ TEST_CASE("an exception in a handler is logged with its detail and answered with
             }),
         make_route("GET", "/status",
             [](request&) -> async::task<response> { co_return response::text(7, "secret"); }),
-        make_route("GET", "/inject",
-            [](request& r) -> async::task<response> { co_return response::redirect(*r.query.get("to")); })});
-    s.run([&](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
-        co_await p->send(get("/throw", "X-Request-Id: r1\r\n") + get("/odd") + get("/status") +
-                         get("/inject?to=%0d%0aSet-Cookie:%20a=b"));
+        make_route("GET", "/inject", [](request& request) -> async::task<response> {
+            co_return response::redirect(*request.query.get("to"));
+        })});
+    harness.run([&](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send(get("/throw", "X-Request-Id: r1\r\n") + get("/odd") + get("/status") +
+                              get("/inject?to=%0d%0aSet-Cookie:%20a=b"));
         for (int i = 0; i < 4; ++i) {
-            const auto r = co_await p->read_reply();
-            CHECK(r.status == 500);
-            CHECK(error_of(r) == "internal_error");
-            CHECK(r.body.find("secret") == std::string::npos);
-            CHECK(r.head.find("Set-Cookie") == std::string::npos);
+            const auto reply = co_await client->read_reply();
+            CHECK(reply.status == 500);
+            CHECK(error_of(reply) == "internal_error");
+            CHECK(reply.body.find("secret") == std::string::npos);
+            CHECK(reply.head.find("Set-Cookie") == std::string::npos);
         }
     });
     CHECK(lines.has("the secret recipe"));
@@ -90,8 +92,9 @@ TEST_CASE("an exception in a handler is logged with its detail and answered with
 
 TEST_CASE("the address of the caller is the peer's, unless a trusted proxy says otherwise")
 {
-    const auto who = make_route("GET", "/",
-        [](request& r) -> async::task<response> { co_return response::text(200, r.remote_address); });
+    const auto who = make_route("GET", "/", [](request& request) -> async::task<response> {
+        co_return response::text(200, request.remote_address);
+    });
     test_server plain({who});
     plain.send_raw(
         get("/", "X-Forwarded-For: 9.9.9.9\r\n"), [](const auto& r) { CHECK(r.body == "127.0.0.1"); });
@@ -132,8 +135,8 @@ TEST_CASE("the access log names method, path, status and bytes, never the query"
     const captured_log lines;
     server_settings settings;
     settings.metrics_name = "log-test";
-    test_server s({text_route("GET", "/users/{id}", "12345")}, settings);
-    s.send_raw(get("/users/7?email=ann%40example.org"), [](const auto& r) { CHECK(r.status == 200); });
+    test_server site({text_route("GET", "/users/{id}", "12345")}, settings);
+    site.send_raw(get("/users/7?email=ann%40example.org"), [](const auto& r) { CHECK(r.status == 200); });
     CHECK(lines.has("\"path\":\"/users/7\""));
     CHECK(lines.has("\"bytes\":5"));
     CHECK_FALSE(lines.has("example.org"));
@@ -146,7 +149,7 @@ TEST_CASE("the access log names method, path, status and bytes, never the query"
 TEST_CASE("the access log shows no secret of a path, whatever is asked for and however")
 {
     const captured_log lines;
-    test_server s({text_route("GET", "/play/{secret_id}", "ok"), text_route("GET", "/users/{id}", "ok")});
+    test_server site({text_route("GET", "/play/{secret_id}", "ok"), text_route("GET", "/users/{id}", "ok")});
     const std::string secret = "0f3a9be1c2d4e5f60718293a4b5c6d7e8f90a1b2c3d4e5f60718293a4b5c6d7e";
     const std::string end = " HTTP/1.1\r\nHost: x\r\n\r\n";
     for (const std::string& line : {"GET /play/" + secret, "HEAD /play/" + secret, "PUT /play/" + secret,
@@ -154,7 +157,7 @@ TEST_CASE("the access log shows no secret of a path, whatever is asked for and h
              "GET //" + secret, "GET /" + secret, "GET /users/" + secret,
              "GET /login/" + secret + "?token=" + secret, "GET http://x/play/" + secret,
              "GET /users/7?token=" + secret, "GET /play/%zz" + secret, "GET /play/" + secret + "#" + secret})
-        s.send_raw(line + end, [](const auto& r) { CHECK(r.status != 0); }, line.starts_with("HEAD"));
+        site.send_raw(line + end, [](const auto& r) { CHECK(r.status != 0); }, line.starts_with("HEAD"));
     CHECK_FALSE(lines.has(secret.substr(0, 16)));
     CHECK(lines.has("\"method\":\"PROPFIND\",\"path\":\"/play/{secret_id}\""));
     CHECK(lines.has("\"path\":\"/login/…\""));
@@ -163,14 +166,14 @@ TEST_CASE("the access log shows no secret of a path, whatever is asked for and h
 TEST_CASE("rejected requests are logged with the client's network, and the log is rate limited")
 {
     const captured_log lines;
-    test_server s({make_route("GET", "/grades/{id}", [](request&) -> async::task<response> {
+    test_server harness({make_route("GET", "/grades/{id}", [](request&) -> async::task<response> {
         co_return response::error(403, "forbidden", "This is not yours.");
     })});
-    s.run([](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
+    harness.run([](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
         for (int i = 0; i < 100; ++i) {
-            co_await p->send(get("/grades/" + std::to_string(i)));
-            co_await expect_status(*p, 403);
+            co_await client->send(get("/grades/" + std::to_string(i)));
+            co_await expect_status(*client, 403);
         }
     });
     CHECK(lines.count("\"message\":\"refused\"") == 31);

@@ -12,68 +12,68 @@ using namespace coursegate::http::tests;
 
 TEST_CASE("a route gets its path parameters and query decoded")
 {
-    test_server s(
-        {make_route("GET", "/v1/users/{id}/lessons/{lesson}", [](request& r) -> async::task<response> {
-            auto ids = r.query.get_all("ids[]");
-            co_return response::text(200, r.path_parameters["id"] + "|" + r.path_parameters["lesson"] + "|" +
-                                              r.query.get("q").value_or("-") + "|" + ids.at(0) + ids.at(1) +
-                                              "|" + r.path);
+    test_server site(
+        {make_route("GET", "/v1/users/{id}/lessons/{lesson}", [](request& request) -> async::task<response> {
+            auto ids = request.query.get_all("ids[]");
+            co_return response::text(200,
+                request.path_parameters["id"] + "|" + request.path_parameters["lesson"] + "|" +
+                    request.query.get("q").value_or("-") + "|" + ids.at(0) + ids.at(1) + "|" + request.path);
         })});
-    s.send_raw(get("/v1/users/a%2Fb/lessons/%D1%8F?q=x+y%21&ids[]=1&ids%5B%5D=2"), [](const auto& r) {
-        CHECK(r.status == 200);
-        CHECK(r.body == "a/b|я|x y!|12|/v1/users/a/b/lessons/я");
+    site.send_raw(get("/v1/users/a%2Fb/lessons/%D1%8F?q=x+y%21&ids[]=1&ids%5B%5D=2"), [](const auto& reply) {
+        CHECK(reply.status == 200);
+        CHECK(reply.body == "a/b|я|x y!|12|/v1/users/a/b/lessons/я");
     });
 }
 
 TEST_CASE("cookies lose their prefix and Secure only on a server that is set up for that")
 {
-    const auto echo_cookies = make_route("GET", "/", [](request& r) -> async::task<response> {
-        auto out = response::text(200, r.headers.get("Cookie").value_or(""));
+    const auto echo_cookies = make_route("GET", "/", [](request& request) -> async::task<response> {
+        auto out = response::text(200, request.headers.get("Cookie").value_or(""));
         out.headers.add("Set-Cookie", "__Host-session=new; Path=/; HttpOnly; Secure; SameSite=Lax");
         co_return out;
     });
     const std::string cookies = "session=plain; __Host-session=stale; __Host-known=kept";
     const auto from_loopback = get("/", "X-Forwarded-Proto: http\r\nCookie: " + cookies + "\r\n");
-    test_server({echo_cookies}).send_raw(from_loopback, [&](const auto& r) {
-        CHECK(r.body == cookies);
-        CHECK(r.headers.at("set-cookie") == "__Host-session=new; Path=/; HttpOnly; Secure; SameSite=Lax");
+    test_server({echo_cookies}).send_raw(from_loopback, [&](const auto& reply) {
+        CHECK(reply.body == cookies);
+        CHECK(reply.headers.at("set-cookie") == "__Host-session=new; Path=/; HttpOnly; Secure; SameSite=Lax");
     });
     server_settings plain;
     plain.plain_cookies = true;
-    test_server({echo_cookies}, plain).send_raw(from_loopback, [](const auto& r) {
-        CHECK(r.body == "session=plain; __Host-session=plain; __Host-known=kept");
-        CHECK(r.headers.at("set-cookie") == "session=new; Path=/; HttpOnly; SameSite=Lax");
+    test_server({echo_cookies}, plain).send_raw(from_loopback, [](const auto& reply) {
+        CHECK(reply.body == "session=plain; __Host-session=plain; __Host-known=kept");
+        CHECK(reply.headers.at("set-cookie") == "session=new; Path=/; HttpOnly; SameSite=Lax");
     });
 }
 
 TEST_CASE("of two patterns that fit, the literal one answers")
 {
-    test_server s({text_route("GET", "/v1/grants/{id}", "one"),
+    test_server harness({text_route("GET", "/v1/grants/{id}", "one"),
         text_route("GET", "/v1/grants/stream", "stream"), text_route("DELETE", "/v1/grants/{id}", "gone")});
-    s.run([](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
-        co_await p->send(get("/v1/grants/stream") + get("/v1/grants/7") +
-                         "DELETE /v1/grants/stream HTTP/1.1\r\nHost: x\r\n\r\n");
-        co_await expect_body(*p, "stream");
-        co_await expect_body(*p, "one");
-        co_await expect_body(*p, "gone");
+    harness.run([](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send(get("/v1/grants/stream") + get("/v1/grants/7") +
+                              "DELETE /v1/grants/stream HTTP/1.1\r\nHost: x\r\n\r\n");
+        co_await expect_body(*client, "stream");
+        co_await expect_body(*client, "one");
+        co_await expect_body(*client, "gone");
     });
 }
 
 TEST_CASE("an unknown path is 404, a known one with another method 405 that says which")
 {
-    test_server s({text_route("GET", "/v1/users", "list"), text_route("POST", "/v1/users", "new"),
+    test_server harness({text_route("GET", "/v1/users", "list"), text_route("POST", "/v1/users", "new"),
         text_route("GET", "/v1/users/{id}", "one")});
-    s.run([](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
-        co_await p->send(
+    harness.run([](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send(
             get("/v1/nobody") + get("/v1/users/") + "DELETE /v1/users HTTP/1.1\r\nHost: x\r\n\r\n");
         for (int i = 0; i < 2; ++i) {
-            const auto missing = co_await p->read_reply();
+            const auto missing = co_await client->read_reply();
             CHECK(missing.status == 404);
             CHECK(error_of(missing) == "not_found");
         }
-        auto wrong = co_await p->read_reply();
+        auto wrong = co_await client->read_reply();
         CHECK(wrong.status == 405);
         CHECK(wrong.headers["allow"] == "GET, HEAD, POST");
         CHECK(error_of(wrong) == "method_not_allowed");
@@ -84,39 +84,40 @@ TEST_CASE("an unknown path is 404, a known one with another method 405 that says
 TEST_CASE("the server's own error responses can be customized")
 {
     server_settings settings;
-    settings.render_error = [](const request& r, response& reply) {
+    settings.render_error = [](const request& request, response& reply) {
         reply.headers.set("Content-Type", "text/html");
-        reply.body = "<p>" + r.path + " " + std::to_string(reply.status);
+        reply.body = "<p>" + request.path + " " + std::to_string(reply.status);
     };
-    test_server s({text_route("GET", "/v1/users", "list"),
-                      make_route("GET", "/broken",
-                          [](request&) -> async::task<response> { throw std::runtime_error("secret"); })},
+    test_server harness({text_route("GET", "/v1/users", "list"), make_route("GET", "/broken",
+                                                                     [](request&) -> async::task<response> {
+                                                                         throw std::runtime_error("secret");
+                                                                     })},
         settings);
-    s.run([](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
-        co_await p->send(get("/nobody") + "DELETE /v1/users HTTP/1.1\r\nHost: x\r\n\r\n" + get("/broken") +
-                         get("/v1/users"));
-        co_await expect_body(*p, "<p>/nobody 404");
-        auto wrong = co_await p->read_reply();
+    harness.run([](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send(get("/nobody") + "DELETE /v1/users HTTP/1.1\r\nHost: x\r\n\r\n" +
+                              get("/broken") + get("/v1/users"));
+        co_await expect_body(*client, "<p>/nobody 404");
+        auto wrong = co_await client->read_reply();
         CHECK(wrong.status == 405);
         CHECK(wrong.headers["allow"] == "GET, HEAD");
         CHECK(wrong.headers["content-type"] == "text/html");
         CHECK(wrong.body == "<p>/v1/users 405");
-        co_await expect_body(*p, "<p>/broken 500");
-        co_await expect_body(*p, "list"); // a handler's own response stays as it is
+        co_await expect_body(*client, "<p>/broken 500");
+        co_await expect_body(*client, "list"); // a handler's own response stays as it is
     });
 }
 
 TEST_CASE("HEAD is answered by the GET route, without the body")
 {
-    test_server s({text_route("GET", "/page", "twelve bytes")});
-    s.run([](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
-        co_await p->send("HEAD /page HTTP/1.1\r\nHost: x\r\n\r\n" + get("/page"));
-        auto head = co_await p->read_reply(true);
+    test_server harness({text_route("GET", "/page", "twelve bytes")});
+    harness.run([](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send("HEAD /page HTTP/1.1\r\nHost: x\r\n\r\n" + get("/page"));
+        auto head = co_await client->read_reply(true);
         CHECK(head.status == 200);
         CHECK(head.headers["content-length"] == "12");
-        co_await expect_body(*p, "twelve bytes");
+        co_await expect_body(*client, "twelve bytes");
     });
 }
 
@@ -135,9 +136,9 @@ TEST_CASE("an address that is in use is reported")
 {
     boost::asio::io_context loop;
     wire::tcp::acceptor taken(loop, {boost::asio::ip::address_v4::loopback(), 0});
-    server_settings s;
-    s.port = taken.local_endpoint().port();
-    server site(loop.get_executor(), s, {});
+    server_settings settings;
+    settings.port = taken.local_endpoint().port();
+    server site(loop.get_executor(), settings, {});
     testkit::run(loop, [&]() -> async::task<void> {
         std::string text;
         try {
@@ -146,7 +147,7 @@ TEST_CASE("an address that is in use is reported")
         catch (const base::bad_configuration& e) {
             text = e.what();
         }
-        CHECK(text == "could not listen on 127.0.0.1:" + std::to_string(s.port) +
+        CHECK(text == "could not listen on 127.0.0.1:" + std::to_string(settings.port) +
                           " (HOST, PORT): Address already in use");
         CHECK_FALSE(site.check().ok);
         co_await site.stop();
@@ -155,20 +156,20 @@ TEST_CASE("an address that is in use is reported")
 
 TEST_CASE("a malformed request is rejected and the connection closed")
 {
-    test_server s({echo_route("/echo"), text_route("GET", "/{any}", "")});
+    test_server harness({echo_route("/echo"), text_route("GET", "/{any}", "")});
     const auto cases = testkit::malformed_requests("/echo");
-    s.run([&](server& site) -> async::task<void> {
+    harness.run([&](server& site) -> async::task<void> {
         for (const auto& [text, status] : cases) {
             INFO(text);
-            const auto p = co_await dial(site.port());
-            co_await p->send(text);
-            auto r = co_await p->read_reply();
-            CHECK(r.status == status);
-            CHECK(r.headers["connection"] == "close");
-            CHECK(r.headers.count("x-request-id") == 1);
-            CHECK(r.headers["x-content-type-options"] == "nosniff");
-            co_await expect_rest(*p, "");
-            CHECK_FALSE(p->was_reset);
+            const auto client = co_await dial(site.port());
+            co_await client->send(text);
+            auto reply = co_await client->read_reply();
+            CHECK(reply.status == status);
+            CHECK(reply.headers["connection"] == "close");
+            CHECK(reply.headers.count("x-request-id") == 1);
+            CHECK(reply.headers["x-content-type-options"] == "nosniff");
+            co_await expect_rest(*client, "");
+            CHECK_FALSE(client->was_reset);
         }
     });
 }
@@ -178,28 +179,28 @@ TEST_CASE("a request means the same however its bytes are cut into packets")
     const std::string text = "POST /echo?a=1 HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"
                              "4;ext=1\r\nabcd\r\n6\r\nefghij\r\n0\r\nTrailer: x\r\n\r\n"
                              "POST /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nxyz";
-    test_server s({echo_route("/echo")});
-    s.run([&](server& site) -> async::task<void> {
+    test_server harness({echo_route("/echo")});
+    harness.run([&](server& site) -> async::task<void> {
         for (std::size_t cut = 0; cut < text.size(); ++cut) {
             INFO(cut);
-            const auto p = co_await dial(site.port());
-            p->socket.set_option(wire::tcp::no_delay(true));
-            co_await p->send(text.substr(0, cut));
+            const auto client = co_await dial(site.port());
+            client->socket.set_option(wire::tcp::no_delay(true));
+            co_await client->send(text.substr(0, cut));
             co_await testkit::yield();
             co_await testkit::yield();
-            co_await p->send(text.substr(cut));
-            co_await expect_body(*p, "10:abcdefghij");
-            co_await expect_body(*p, "3:xyz");
+            co_await client->send(text.substr(cut));
+            co_await expect_body(*client, "10:abcdefghij");
+            co_await expect_body(*client, "3:xyz");
         }
     });
 }
 
 TEST_CASE("a trailer can't smuggle in a header")
 {
-    test_server s({make_route("POST", "/who", [](request& r) -> async::task<response> {
-        co_return response::text(200, r.headers.get("Authorization").value_or("nobody"));
+    test_server site({make_route("POST", "/who", [](request& request) -> async::task<response> {
+        co_return response::text(200, request.headers.get("Authorization").value_or("nobody"));
     })});
-    s.send_raw(
+    site.send_raw(
         "POST /who HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\nAuthorization: "
         "admin\r\n\r\n",
         [](const auto& r) { CHECK(r.body == "nobody"); });
@@ -208,46 +209,46 @@ TEST_CASE("a trailer can't smuggle in a header")
 TEST_CASE("requests in one packet are answered one after another")
 {
     int at_once = 0, limit = 0;
-    test_server s({make_route("GET", "/{n}", [&](request& r) -> async::task<response> {
+    test_server harness({make_route("GET", "/{n}", [&](request& request) -> async::task<response> {
         limit = std::max(limit, ++at_once);
         co_await testkit::yield();
         --at_once;
-        co_return response::text(200, r.path_parameters["n"]);
+        co_return response::text(200, request.path_parameters["n"]);
     })});
-    s.run([&](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
+    harness.run([&](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
         std::string all;
         for (int i = 0; i < 50; ++i)
             all += get("/" + std::to_string(i));
-        co_await p->send(all);
+        co_await client->send(all);
         for (int i = 0; i < 50; ++i)
-            co_await expect_body(*p, std::to_string(i));
+            co_await expect_body(*client, std::to_string(i));
         CHECK(limit == 1);
     });
 }
 
 TEST_CASE("a connection is kept or ended as the request asks")
 {
-    test_server s({text_route("GET", "/", "ok")});
-    s.run([](server& site) -> async::task<void> {
-        auto p = co_await dial(site.port());
-        co_await p->send(get("/", "Connection: close\r\n"));
-        auto r = co_await p->read_reply();
-        CHECK(r.headers["connection"] == "close");
-        co_await expect_rest(*p, "");
+    test_server harness({text_route("GET", "/", "ok")});
+    harness.run([](server& site) -> async::task<void> {
+        auto client = co_await dial(site.port());
+        co_await client->send(get("/", "Connection: close\r\n"));
+        auto reply = co_await client->read_reply();
+        CHECK(reply.headers["connection"] == "close");
+        co_await expect_rest(*client, "");
 
-        p = co_await dial(site.port());
-        co_await p->send("GET / HTTP/1.0\r\n\r\n");
-        r = co_await p->read_reply();
-        CHECK(r.body == "ok");
-        co_await expect_rest(*p, "");
+        client = co_await dial(site.port());
+        co_await client->send("GET / HTTP/1.0\r\n\r\n");
+        reply = co_await client->read_reply();
+        CHECK(reply.body == "ok");
+        co_await expect_rest(*client, "");
 
-        p = co_await dial(site.port());
-        co_await p->send("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-        r = co_await p->read_reply();
-        CHECK(r.headers["connection"] == "keep-alive");
-        co_await p->send("\r\n" + get("http://elsewhere/"));
-        co_await expect_body(*p, "ok");
+        client = co_await dial(site.port());
+        co_await client->send("GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
+        reply = co_await client->read_reply();
+        CHECK(reply.headers["connection"] == "keep-alive");
+        co_await client->send("\r\n" + get("http://elsewhere/"));
+        co_await expect_body(*client, "ok");
     });
 }
 
@@ -255,62 +256,62 @@ TEST_CASE("Expect: 100-continue is answered before the body, and not where the b
 {
     server_settings limits;
     limits.body_limit = 10;
-    test_server s({echo_route("/echo")}, limits);
-    s.run([](server& site) -> async::task<void> {
-        auto p = co_await dial(site.port());
-        co_await p->send(
+    test_server harness({echo_route("/echo")}, limits);
+    harness.run([](server& site) -> async::task<void> {
+        auto client = co_await dial(site.port());
+        co_await client->send(
             "POST /echo HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n");
-        co_await expect_head(*p, "HTTP/1.1 100 Continue\r\n\r\n");
-        co_await p->send("abc");
-        co_await expect_body(*p, "3:abc");
+        co_await expect_head(*client, "HTTP/1.1 100 Continue\r\n\r\n");
+        co_await client->send("abc");
+        co_await expect_body(*client, "3:abc");
 
-        p = co_await dial(site.port());
-        co_await p->send(
+        client = co_await dial(site.port());
+        co_await client->send(
             "POST /echo HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 11\r\n\r\n");
-        co_await expect_status(*p, 413);
-        p = co_await dial(site.port());
-        co_await p->send(
+        co_await expect_status(*client, 413);
+        client = co_await dial(site.port());
+        co_await client->send(
             "POST /nowhere HTTP/1.1\r\nHost: x\r\nExpect: 100-continue\r\nContent-Length: 3\r\n\r\n");
-        co_await expect_status(*p, 404);
+        co_await expect_status(*client, 404);
     });
 }
 
 TEST_CASE("an unavailable dependency gives 503 with Retry-After")
 {
-    test_server s({make_route("GET", "/", [](request&) -> async::task<response> {
+    test_server site({make_route("GET", "/", [](request&) -> async::task<response> {
         throw base::dependency_down("no PostgreSQL at 10.0.0.5");
         co_return response{};
     })});
-    s.send_raw(get("/"), [](auto r) {
-        CHECK(r.status == 503);
-        CHECK(r.headers["retry-after"] == "2");
-        CHECK(error_of(r) == "unavailable");
-        CHECK(r.body.find("10.0.0.5") == std::string::npos);
+    site.send_raw(get("/"), [](auto reply) {
+        CHECK(reply.status == 503);
+        CHECK(reply.headers["retry-after"] == "2");
+        CHECK(error_of(reply) == "unavailable");
+        CHECK(reply.body.find("10.0.0.5") == std::string::npos);
     });
 }
 
 TEST_CASE("every response carries the security headers, and a handler may choose its own")
 {
-    test_server s(
+    test_server harness(
         {text_route("GET", "/", "ok"), make_route("GET", "/own", [](request&) -> async::task<response> {
              auto r = response::html(200, "<p>");
              r.headers.set("content-security-policy", "default-src 'none'");
              co_return r;
          })});
-    s.run([](server& site) -> async::task<void> {
-        const auto p = co_await dial(site.port());
-        co_await p->send(get("/") + get("/missing") + get("/own"));
+    harness.run([](server& site) -> async::task<void> {
+        const auto client = co_await dial(site.port());
+        co_await client->send(get("/") + get("/missing") + get("/own"));
         for (int i = 0; i < 3; ++i) {
-            auto r = co_await p->read_reply();
-            CHECK(r.headers["x-content-type-options"] == "nosniff");
-            CHECK(r.headers["referrer-policy"] == "strict-origin");
+            auto reply = co_await client->read_reply();
+            CHECK(reply.headers["x-content-type-options"] == "nosniff");
+            CHECK(reply.headers["referrer-policy"] == "strict-origin");
             if (i == 2)
-                CHECK(r.headers["content-security-policy"] == "default-src 'none'");
+                CHECK(reply.headers["content-security-policy"] == "default-src 'none'");
             else
-                CHECK(
-                    r.headers["content-security-policy"].find("frame-ancestors 'none'") != std::string::npos);
-            CHECK(r.headers.count("server") == 0);
-            CHECK(r.headers["date"].size() == 29);
+                CHECK(reply.headers["content-security-policy"].find("frame-ancestors 'none'") !=
+                      std::string::npos);
+            CHECK(reply.headers.count("server") == 0);
+            CHECK(reply.headers["date"].size() == 29);
         }
     });
 }
@@ -326,13 +327,13 @@ TEST_CASE("stopping lets requests finish, closes the idle and the streams, and a
                                            }),
         make_route("GET", "/stream",
             [&](request&) -> async::task<response> {
-                response r;
-                r.stream = [&](stream_writer& out) -> async::task<void> {
+                response reply;
+                reply.stream = [&](stream_writer& out) -> async::task<void> {
                     co_await out.write("hello");
                     co_await testkit::eventually_async(10s, [&out] { return !out.is_open(); });
                     stream_saw_it = true;
                 };
-                co_return r;
+                co_return reply;
             }),
         text_route("GET", "/", "ok")};
     server site(loop.get_executor(), {}, routes);
@@ -364,14 +365,14 @@ TEST_CASE("stopping lets requests finish, closes the idle and the streams, and a
         CHECK(refused);
 
         go_on = true;
-        auto r = co_await slow->read_reply();
-        CHECK(r.body == "finished");
-        CHECK(r.headers["connection"] == "close");
+        auto reply = co_await slow->read_reply();
+        CHECK(reply.body == "finished");
+        CHECK(reply.headers["connection"] == "close");
         co_await expect_rest(*slow, ""); // the second one was not begun
         co_await half->send("st: x\r\n\r\n");
-        r = co_await half->read_reply();
-        CHECK(r.body == "ok");
-        CHECK(r.headers["connection"] == "close");
+        reply = co_await half->read_reply();
+        CHECK(reply.body == "ok");
+        CHECK(reply.headers["connection"] == "close");
         half->socket.close();
         slow->socket.close();
         co_await expect_soon(stopped);
@@ -418,8 +419,8 @@ TEST_CASE("no damaged request stops the server from answering the next one")
     limits.body_limit = 1000;
     limits.read_deadline = 5s;
     limits.access_log = false;
-    test_server s({echo_route("/echo")}, limits);
-    s.run([&](server& site) -> async::task<void> {
+    test_server harness({echo_route("/echo")}, limits);
+    harness.run([&](server& site) -> async::task<void> {
         for (int i = 0; i < 300; ++i) {
             auto text = whole;
             for (unsigned n = 1 + random() % 4; n > 0; --n) {
@@ -440,11 +441,11 @@ TEST_CASE("no damaged request stops the server from answering the next one")
                 if (text.empty())
                     text = "x";
             }
-            const auto p = co_await dial(site.port());
-            co_await p->send(text);
+            const auto client = co_await dial(site.port());
+            co_await client->send(text);
             boost::system::error_code ignored;
-            p->socket.shutdown(wire::tcp::socket::shutdown_send, ignored);
-            const auto message = co_await p->read_all();
+            client->socket.shutdown(wire::tcp::socket::shutdown_send, ignored);
+            const auto message = co_await client->read_all();
             if (!message.empty() && message.substr(0, 9) != "HTTP/1.1 ")
                 FAIL(text << " was answered " << message);
         }

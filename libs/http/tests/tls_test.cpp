@@ -33,9 +33,9 @@ template <auto Free>
 struct deleter
 {
     template <class T>
-    void operator()(T* p) const
+    void operator()(T* pointer) const
     {
-        Free(p);
+        Free(pointer);
     }
 };
 using key = std::unique_ptr<EVP_PKEY, deleter<EVP_PKEY_free>>;
@@ -53,22 +53,22 @@ signed_key make_certificate(
 {
     static long serial = 1;
     signed_key out{key(EVP_EC_gen("P-256")), certificate(X509_new())};
-    auto* x = out.cert.get();
-    X509_set_version(x, 2);
-    ASN1_INTEGER_set(X509_get_serialNumber(x), ++serial);
-    X509_gmtime_adj(X509_getm_notBefore(x), -3600 * 24 * 10);
-    X509_gmtime_adj(X509_getm_notAfter(x), days * 3600 * 24);
-    auto* subject = X509_get_subject_name(x);
+    auto* certificate = out.cert.get();
+    X509_set_version(certificate, 2);
+    ASN1_INTEGER_set(X509_get_serialNumber(certificate), ++serial);
+    X509_gmtime_adj(X509_getm_notBefore(certificate), -3600 * 24 * 10);
+    X509_gmtime_adj(X509_getm_notAfter(certificate), days * 3600 * 24);
+    auto* subject = X509_get_subject_name(certificate);
     X509_NAME_add_entry_by_txt(
         subject, "CN", MBSTRING_UTF8, reinterpret_cast<const unsigned char*>(common_name.c_str()), -1, -1, 0);
-    X509_set_pubkey(x, out.secret.get());
-    auto* signer = issuer ? issuer->cert.get() : x;
-    X509_set_issuer_name(x, X509_get_subject_name(signer));
-    const auto extend = [&](int what, const std::string& value) {
+    X509_set_pubkey(certificate, out.secret.get());
+    auto* signer = issuer ? issuer->cert.get() : certificate;
+    X509_set_issuer_name(certificate, X509_get_subject_name(signer));
+    const auto extend = [&](int extension_id, const std::string& value) {
         X509V3_CTX context;
-        X509V3_set_ctx(&context, signer, x, nullptr, nullptr, 0);
-        auto* extension = X509V3_EXT_conf_nid(nullptr, &context, what, value.c_str());
-        X509_add_ext(x, extension, -1);
+        X509V3_set_ctx(&context, signer, certificate, nullptr, nullptr, 0);
+        auto* extension = X509V3_EXT_conf_nid(nullptr, &context, extension_id, value.c_str());
+        X509_add_ext(certificate, extension, -1);
         X509_EXTENSION_free(extension);
     };
     if (names.empty()) {
@@ -77,7 +77,7 @@ signed_key make_certificate(
     }
     else
         extend(NID_subject_alt_name, names);
-    X509_sign(x, (issuer ? issuer->secret : out.secret).get(), EVP_sha256());
+    X509_sign(certificate, (issuer ? issuer->secret : out.secret).get(), EVP_sha256());
     return out;
 }
 
@@ -127,35 +127,36 @@ private:
         std::string sni_name;
     };
 
-    static async::task<void> accept(std::shared_ptr<state> s)
+    static async::task<void> accept(std::shared_ptr<state> shared)
     {
         for (;;) {
             boost::system::error_code ec;
-            auto socket = co_await s->acceptor.async_accept(asio::redirect_error(asio::use_awaitable, ec));
+            auto socket =
+                co_await shared->acceptor.async_accept(asio::redirect_error(asio::use_awaitable, ec));
             if (ec)
                 co_return;
-            asio::co_spawn(s->acceptor.get_executor(), serve(s, std::move(socket)), asio::detached);
+            asio::co_spawn(shared->acceptor.get_executor(), serve(shared, std::move(socket)), asio::detached);
         }
     }
 
-    static async::task<void> serve(std::shared_ptr<state> s, tcp::socket socket)
+    static async::task<void> serve(std::shared_ptr<state> shared, tcp::socket socket)
     {
-        ssl::stream<tcp::socket> stream(std::move(socket), s->context);
+        ssl::stream<tcp::socket> stream(std::move(socket), shared->context);
         boost::system::error_code ec;
         co_await stream.async_handshake(
             ssl::stream_base::server, asio::redirect_error(asio::use_awaitable, ec));
         if (ec)
             co_return;
-        ++s->handshakes;
+        ++shared->handshakes;
         if (const char* name = SSL_get_servername(stream.native_handle(), TLSEXT_NAMETYPE_host_name))
-            s->sni_name = name;
+            shared->sni_name = name;
         for (;;) {
             std::string request;
             co_await asio::async_read_until(stream, asio::dynamic_buffer(request), "\r\n\r\n",
                 asio::redirect_error(asio::use_awaitable, ec));
             if (ec)
                 co_return;
-            ++s->requests;
+            ++shared->requests;
             const bool until_end = request.find("/until-end") != std::string::npos;
             const std::string body(100'000, 's');
             const std::string text = until_end ? "HTTP/1.1 200 OK\r\n\r\n" + body
@@ -165,7 +166,7 @@ private:
             if (ec)
                 co_return;
             if (until_end) {
-                if (s->sends_close_notify)
+                if (shared->sends_close_notify)
                     co_await stream.async_shutdown(asio::redirect_error(asio::use_awaitable, ec));
                 co_return;
             }
@@ -187,25 +188,25 @@ struct tls_fixture
     }
     ~tls_fixture() { std::filesystem::remove_all(folder); }
 
-    static void save_certificate(const signed_key& k, const std::filesystem::path& where)
+    static void save_certificate(const signed_key& key, const std::filesystem::path& path)
     {
-        auto* file = std::fopen(where.c_str(), "w");
-        PEM_write_X509(file, k.cert.get());
+        auto* file = std::fopen(path.c_str(), "w");
+        PEM_write_X509(file, key.cert.get());
         std::fclose(file);
     }
 
     base::result<client_response> get(client& web, const std::string& url)
     {
-        client_request r;
-        r.url = url;
+        client_request request;
+        request.url = url;
         return testkit::run(loop, [&]() -> async::task<base::result<client_response>> {
-            auto out = co_await web.send(r);
+            auto out = co_await web.send(request);
             co_return out;
         });
     }
-    base::result<client_response> get(const std::string& url, const client_settings& s)
+    base::result<client_response> get(const std::string& url, const client_settings& settings)
     {
-        client web(loop.get_executor(), s);
+        client web(loop.get_executor(), settings);
         return get(web, url);
     }
 
@@ -217,12 +218,12 @@ struct tls_fixture
     client_settings trusting;
 };
 
-void check_refused(const base::result<client_response>& a, const tls_server& server)
+void check_refused(const base::result<client_response>& result, const tls_server& server)
 {
-    REQUIRE_FALSE(a.has_value());
-    CHECK(a.error().code == errc::not_sent);
-    CHECK(is_definitely_unsent(a.error()));
-    CHECK(a.error().detail.find("TLS") != std::string::npos);
+    REQUIRE_FALSE(result.has_value());
+    CHECK(result.error().code == errc::not_sent);
+    CHECK(is_definitely_unsent(result.error()));
+    CHECK(result.error().detail.find("TLS") != std::string::npos);
     CHECK(server.requests() == 0);
 }
 
@@ -276,9 +277,9 @@ TEST_CASE_METHOD(tls_fixture, "TLS older than 1.2 is rejected")
 
 TEST_CASE_METHOD(tls_fixture, "what isn't TLS, and a CA file that isn't there, are not_sent")
 {
-    wire::scripted_server plain(loop, [](wire::peer& p, int) -> async::task<void> {
-        co_await p.send("HTTP/1.1 400 Bad Request\r\n\r\n");
-        const auto rest = co_await p.read_all();
+    wire::scripted_server plain(loop, [](wire::peer& connection, int) -> async::task<void> {
+        co_await connection.send("HTTP/1.1 400 Bad Request\r\n\r\n");
+        const auto rest = co_await connection.read_all();
     });
     const auto a = get("https://localhost:" + std::to_string(plain.port()) + "/", trusting);
     REQUIRE_FALSE(a.has_value());
@@ -286,16 +287,17 @@ TEST_CASE_METHOD(tls_fixture, "what isn't TLS, and a CA file that isn't there, a
 
     auto lost = trusting;
     lost.ca_file = folder / "nothing.pem";
-    const auto b = get("https://localhost:" + std::to_string(plain.port()) + "/", lost);
-    REQUIRE_FALSE(b.has_value());
-    CHECK(b.error().code == errc::not_sent);
-    CHECK(b.error().detail.find("CA file") != std::string::npos);
+    const auto result = get("https://localhost:" + std::to_string(plain.port()) + "/", lost);
+    REQUIRE_FALSE(result.has_value());
+    CHECK(result.error().code == errc::not_sent);
+    CHECK(result.error().detail.find("CA file") != std::string::npos);
 }
 
 TEST_CASE_METHOD(tls_fixture, "a handshake that never ends is not_sent after connect_timeout")
 {
-    wire::scripted_server silent(
-        loop, [](wire::peer& p, int) -> async::task<void> { const auto rest = co_await p.read_all(); });
+    wire::scripted_server silent(loop, [](wire::peer& connection, int) -> async::task<void> {
+        const auto rest = co_await connection.read_all();
+    });
     auto s = trusting;
     s.connect_timeout = 100ms;
     const auto a = get("https://localhost:" + std::to_string(silent.port()) + "/", s);

@@ -39,13 +39,13 @@ TEST_CASE("an address is read as proxies write it, with a port, in brackets and 
 
 TEST_CASE("proxies are addresses and networks, and a wrong entry is named")
 {
-    const trusted_proxies ours(
+    const trusted_proxies proxies(
         {"10.0.0.2", "172.18.0.0/16", "192.168.1.77/25", "::1/128", "2001:db8:a::/48"});
     for (const auto* proxy : {"10.0.0.2", "172.18.0.1", "172.18.255.255", "192.168.1.1", "::1",
              "2001:db8:a:ffff::1", "::ffff:172.18.0.5"})
-        CHECK(ours.contains(proxy));
+        CHECK(proxies.contains(proxy));
     for (const auto* other : {"10.0.0.3", "172.19.0.1", "192.168.1.128", "::2", "2001:db8:b::1", "", "x"})
-        CHECK_FALSE(ours.contains(other));
+        CHECK_FALSE(proxies.contains(other));
     CHECK(trusted_proxies({"0.0.0.0/0"}).contains("8.8.8.8"));
     CHECK_FALSE(trusted_proxies({"0.0.0.0/0"}).contains("2001:db8::1"));
     for (const std::string wrong : {"proxy.example", "10.0.0.0/33", "10.0.0.0/", "10.0.0.0/x", "::1/129",
@@ -61,9 +61,9 @@ TEST_CASE("proxies are addresses and networks, and a wrong entry is named")
 
 TEST_CASE("the client is the last address in the chain that is not a trusted proxy")
 {
-    const trusted_proxies ours({"10.0.0.0/24", "172.18.0.0/16"});
+    const trusted_proxies proxies({"10.0.0.0/24", "172.18.0.0/16"});
     const auto behind = [&](const std::string& noted) {
-        return ours.caller_of("172.18.0.2", headers_with("X-Forwarded-For", noted)).address;
+        return proxies.caller_of("172.18.0.2", headers_with("X-Forwarded-For", noted)).address;
     };
     CHECK(behind("203.0.113.7:51234") == "203.0.113.7");
     CHECK(behind("1.1.1.1, 203.0.113.7:51234, 10.0.0.2:80") == "203.0.113.7");
@@ -74,19 +74,21 @@ TEST_CASE("the client is the last address in the chain that is not a trusted pro
 
     auto lines = headers_with("X-Forwarded-For", "203.0.113.7");
     lines.add("x-forwarded-for", "10.0.0.2");
-    CHECK(ours.caller_of("172.18.0.2", lines).address == "203.0.113.7");
-    CHECK(ours.caller_of("203.0.113.9", headers_with("X-Forwarded-For", "1.1.1.1")).address == "203.0.113.9");
+    CHECK(proxies.caller_of("172.18.0.2", lines).address == "203.0.113.7");
+    CHECK(proxies.caller_of("203.0.113.9", headers_with("X-Forwarded-For", "1.1.1.1")).address ==
+          "203.0.113.9");
 
-    const auto unknown = ours.caller_of("172.18.0.2", headers_with("X-Forwarded-For", "1.1.1.1, unknown"));
+    const auto unknown = proxies.caller_of("172.18.0.2", headers_with("X-Forwarded-For", "1.1.1.1, unknown"));
     CHECK(unknown.address == "172.18.0.2");
     CHECK(unknown.unreadable == "unknown");
 
     auto standard =
         headers_with("Forwarded", "for=1.1.1.1, For=\"[2001:db8::1]:443\";proto=https;by=10.0.0.1");
-    CHECK(ours.caller_of("172.18.0.2", standard).address == "2001:db8::1");
+    CHECK(proxies.caller_of("172.18.0.2", standard).address == "2001:db8::1");
     standard.add("X-Forwarded-For", "203.0.113.7"); // the proxy's; the other may be a stranger's
-    CHECK(ours.caller_of("172.18.0.2", standard).address == "203.0.113.7");
-    CHECK(ours.caller_of("172.18.0.2", headers_with("Forwarded", "proto=https")).unreadable == "proto=https");
+    CHECK(proxies.caller_of("172.18.0.2", standard).address == "203.0.113.7");
+    CHECK(proxies.caller_of("172.18.0.2", headers_with("Forwarded", "proto=https")).unreadable ==
+          "proto=https");
 }
 
 TEST_CASE("the log records a network, not an individual address")

@@ -14,9 +14,9 @@ struct refusal
     errc reason;
 };
 
-bitmap decode_jpeg(std::string_view file, const limits& wanted);
-bitmap decode_png(std::string_view file, const limits& wanted);
-bitmap decode_webp(std::string_view file, const limits& wanted);
+bitmap decode_jpeg(std::string_view file, const limits& bounds);
+bitmap decode_png(std::string_view file, const limits& bounds);
+bitmap decode_webp(std::string_view file, const limits& bounds);
 
 std::string compress_jpeg(const bitmap& image, int quality); // ignores alpha
 

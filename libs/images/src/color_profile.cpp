@@ -15,15 +15,15 @@ std::shared_ptr<void> make_srgb_transform(std::string_view profile, cmsUInt32Num
     using handle = std::unique_ptr<void, decltype(&cmsCloseProfile)>;
     const handle from(
         cmsOpenProfileFromMem(profile.data(), static_cast<cmsUInt32Number>(profile.size())), cmsCloseProfile);
-    const handle to(cmsCreate_sRGBProfile(), cmsCloseProfile);
-    if (!from || !to)
+    const handle srgb(cmsCreate_sRGBProfile(), cmsCloseProfile);
+    if (!from || !srgb)
         return nullptr;
     // These rare tags hold any number of processing steps, so the file would choose the cost.
     for (const auto tag : {cmsSigDToB0Tag, cmsSigDToB1Tag, cmsSigBToD0Tag, cmsSigBToD1Tag})
         if (cmsIsTag(from.get(), tag))
             return nullptr;
     auto* const transform =
-        cmsCreateTransform(from.get(), pixel_format, to.get(), TYPE_RGBA_8, INTENT_PERCEPTUAL, 0);
+        cmsCreateTransform(from.get(), pixel_format, srgb.get(), TYPE_RGBA_8, INTENT_PERCEPTUAL, 0);
     return transform ? std::shared_ptr<void>(transform, cmsDeleteTransform) : nullptr;
 }
 

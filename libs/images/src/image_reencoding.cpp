@@ -49,14 +49,14 @@ std::error_code make_error_code(errc code) noexcept
     return {static_cast<int>(code), images_category()};
 }
 
-base::result<bitmap> decode(std::string_view file, const limits& wanted)
+base::result<bitmap> decode(std::string_view file, const limits& bounds)
 try {
     if (file.starts_with("\xFF\xD8"))
-        return decode_jpeg(file, wanted);
+        return decode_jpeg(file, bounds);
     if (file.starts_with("\x89PNG"))
-        return decode_png(file, wanted);
+        return decode_png(file, bounds);
     if (file.starts_with("RIFF") && file.substr(0, 12).ends_with("WEBP"))
-        return decode_webp(file, wanted);
+        return decode_webp(file, bounds);
     return image_error(errc::unknown_kind);
 }
 catch (const refusal& refused) {
@@ -65,44 +65,45 @@ catch (const refusal& refused) {
 
 std::string encode_jpeg(const bitmap& image, const limits& bounds)
 {
-    auto shown = scale_down(image, bounds.width, bounds.height);
-    for (std::size_t i = 0; i < shown.rgba.size(); i += channels)
+    auto scaled = scale_down(image, bounds.width, bounds.height);
+    for (std::size_t i = 0; i < scaled.rgba.size(); i += channels)
         for (std::size_t channel = 0; channel < 3; ++channel) {
-            const int opaque = shown.rgba[i + 3];
-            shown.rgba[i + channel] =
-                static_cast<std::uint8_t>((shown.rgba[i + channel] * opaque + 255 * (255 - opaque)) / 255);
+            const int opaque = scaled.rgba[i + 3];
+            scaled.rgba[i + channel] =
+                static_cast<std::uint8_t>((scaled.rgba[i + channel] * opaque + 255 * (255 - opaque)) / 255);
         }
-    constexpr int best = 82;
-    constexpr int worst = 40;
-    for (int quality = best;; quality -= 14) {
-        auto file = compress_jpeg(shown, quality);
-        if (file.size() <= bounds.bytes || shown.width * shown.height <= 64)
+    constexpr int max_quality = 82;
+    constexpr int min_quality = 40;
+    for (int quality = max_quality;; quality -= 14) {
+        auto file = compress_jpeg(scaled, quality);
+        if (file.size() <= bounds.bytes || scaled.width * scaled.height <= 64)
             return file;
-        if (quality <= worst) {
-            shown = scale_down(shown, std::max(1, shown.width * 3 / 4), std::max(1, shown.height * 3 / 4));
-            quality = best + 14;
+        if (quality <= min_quality) {
+            scaled =
+                scale_down(scaled, std::max(1, scaled.width * 3 / 4), std::max(1, scaled.height * 3 / 4));
+            quality = max_quality + 14;
         }
     }
 }
 
 std::string encode_png(const bitmap& picture, const limits& bounds)
 {
-    auto shown = scale_down(picture, bounds.width, bounds.height);
+    auto scaled = scale_down(picture, bounds.width, bounds.height);
     for (;;) {
         png_image image{};
         image.version = PNG_IMAGE_VERSION;
-        image.width = static_cast<png_uint_32>(shown.width);
-        image.height = static_cast<png_uint_32>(shown.height);
+        image.width = static_cast<png_uint_32>(scaled.width);
+        image.height = static_cast<png_uint_32>(scaled.height);
         image.format = PNG_FORMAT_RGBA;
         std::string out(PNG_IMAGE_PNG_SIZE_MAX(image), '\0');
         png_alloc_size_t size = out.size();
-        if (png_image_write_to_memory(&image, out.data(), &size, 0, shown.rgba.data(), 0, nullptr) == 0)
+        if (png_image_write_to_memory(&image, out.data(), &size, 0, scaled.rgba.data(), 0, nullptr) == 0)
             throw std::runtime_error("could not encode PNG");
-        if (size <= bounds.bytes || shown.width * shown.height <= 64) {
+        if (size <= bounds.bytes || scaled.width * scaled.height <= 64) {
             out.resize(size);
             return out;
         }
-        shown = scale_down(shown, std::max(1, shown.width * 3 / 4), std::max(1, shown.height * 3 / 4));
+        scaled = scale_down(scaled, std::max(1, scaled.width * 3 / 4), std::max(1, scaled.height * 3 / 4));
     }
 }
 

@@ -30,19 +30,20 @@ struct jpeg_metadata
 jpeg_metadata read_jpeg_metadata(std::string_view file)
 {
     constexpr std::size_t profile_header_bytes = 14; // the name, the chunk's number and the count of chunks
-    const auto byte = [&](std::size_t at) -> std::size_t { return static_cast<unsigned char>(file[at]); };
+    const auto byte = [&](std::size_t pos) -> std::size_t { return static_cast<unsigned char>(file[pos]); };
     jpeg_metadata out;
-    for (std::size_t at = 2; at + 4 <= file.size() && byte(at) == 0xFF && byte(at + 1) != jpeg_start_of_scan;)
+    for (std::size_t pos = 2;
+        pos + 4 <= file.size() && byte(pos) == 0xFF && byte(pos + 1) != jpeg_start_of_scan;)
     {
-        const auto marker = byte(at + 1);
-        const auto length = std::max<std::size_t>(2, byte(at + 2) << 8 | byte(at + 3));
-        const auto content = file.substr(at + 4, length - 2);
+        const auto marker = byte(pos + 1);
+        const auto length = std::max<std::size_t>(2, byte(pos + 2) << 8 | byte(pos + 3));
+        const auto content = file.substr(pos + 4, length - 2);
         if (marker == jpeg_app1 && out.exif.empty() && content.starts_with(exif_prefix))
             out.exif = content;
         if (marker == jpeg_app2 && content.size() > profile_header_bytes &&
             content.starts_with("ICC_PROFILE") && out.profile.size() <= max_profile_bytes)
             out.profile += content.substr(profile_header_bytes);
-        at += marker == 0xFF ? 1 : 2 + length; // 0xFF is padding
+        pos += marker == 0xFF ? 1 : 2 + length; // 0xFF is padding
     }
     return out;
 }
@@ -73,8 +74,9 @@ struct scan_budget : jpeg_progress_mgr
     explicit scan_budget(const jpeg_decompress_struct& reader) : jpeg_progress_mgr{}
     {
         progress_monitor = charge;
-        for (const auto& one : std::span(reader.comp_info, static_cast<std::size_t>(reader.num_components)))
-            visits_left += visits_per_block * one.width_in_blocks * one.height_in_blocks;
+        for (const auto& component :
+            std::span(reader.comp_info, static_cast<std::size_t>(reader.num_components)))
+            visits_left += visits_per_block * component.width_in_blocks * component.height_in_blocks;
         visits_left = std::max(visits_left, min_visits);
     }
 
@@ -99,8 +101,8 @@ struct scan_budget : jpeg_progress_mgr
 std::int64_t coefficient_bytes(jpeg_decompress_struct& reader)
 {
     std::int64_t blocks = 0;
-    for (const auto& one : std::span(reader.comp_info, static_cast<std::size_t>(reader.num_components)))
-        blocks += std::int64_t{one.width_in_blocks} * one.height_in_blocks;
+    for (const auto& component : std::span(reader.comp_info, static_cast<std::size_t>(reader.num_components)))
+        blocks += std::int64_t{component.width_in_blocks} * component.height_in_blocks;
     return jpeg_has_multiple_scans(&reader) ? blocks * std::int64_t{sizeof(JBLOCK)} : 0;
 }
 
@@ -130,7 +132,7 @@ bitmap read_jpeg_pixels(jpeg_decompress_struct& reader, dimensions size, std::st
 
 } // namespace
 
-bitmap decode_jpeg(std::string_view file, const limits& wanted)
+bitmap decode_jpeg(std::string_view file, const limits& bounds)
 {
     std::shared_ptr<void> admission;
     jpeg_error_mgr errors{};
@@ -149,10 +151,10 @@ bitmap decode_jpeg(std::string_view file, const limits& wanted)
     scan_budget budget(reader);
     reader.progress = &budget;
     const auto metadata = read_jpeg_metadata(file);
-    const orientation turn(metadata.exif);
-    const auto size = turn.scaled_size(stored, wanted);
+    const orientation rotation(metadata.exif);
+    const auto size = rotation.scaled_size(stored, bounds);
     admission = admit_image(stored, size, coefficient_bytes(reader));
-    return turn.make_upright(read_jpeg_pixels(reader, size, metadata.profile));
+    return rotation.make_upright(read_jpeg_pixels(reader, size, metadata.profile));
 }
 
 std::string compress_jpeg(const bitmap& image, int quality)

@@ -28,10 +28,10 @@ orientation::orientation(std::string_view exif)
         code_ = code;
 }
 
-dimensions orientation::scaled_size(dimensions stored, const limits& wanted) const
+dimensions orientation::scaled_size(dimensions stored, const limits& bounds) const
 {
     return fit_within(stored,
-        swaps_sides() ? dimensions{wanted.height, wanted.width} : dimensions{wanted.width, wanted.height});
+        swaps_sides() ? dimensions{bounds.height, bounds.width} : dimensions{bounds.width, bounds.height});
 }
 
 bitmap orientation::make_upright(bitmap stored) const
@@ -48,8 +48,8 @@ bitmap orientation::make_upright(bitmap stored) const
         for (std::ptrdiff_t column = 0; column < stored.width; ++column, pixel += channels) {
             const auto x = flips_x ? stored.width - 1 - column : column;
             const auto y = flips_y ? stored.height - 1 - row : row;
-            const auto at = swaps_sides() ? x * out.width + y : y * out.width + x;
-            std::memcpy(out.rgba.data() + at * channels, pixel, channels);
+            const auto index = swaps_sides() ? x * out.width + y : y * out.width + x;
+            std::memcpy(out.rgba.data() + index * channels, pixel, channels);
         }
     return out;
 }

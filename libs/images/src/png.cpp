@@ -95,12 +95,12 @@ private:
         }
     }
 
-    static void on_read(png_structp png, png_bytep into, std::size_t size)
+    static void on_read(png_structp png, png_bytep buffer, std::size_t size)
     {
         auto& self = *static_cast<png_reader*>(png_get_io_ptr(png));
         if (size > self.unread_.size() || size > self.allowed_bytes_)
             throw refusal{errc::broken};
-        self.unread_.remove_prefix(self.unread_.copy(reinterpret_cast<char*>(into), size));
+        self.unread_.remove_prefix(self.unread_.copy(reinterpret_cast<char*>(buffer), size));
         self.allowed_bytes_ -= size;
     }
 
@@ -121,14 +121,14 @@ private:
 
 } // namespace
 
-bitmap decode_png(std::string_view file, const limits& wanted)
+bitmap decode_png(std::string_view file, const limits& bounds)
 {
     png_reader reader(file);
     const auto stored = reader.read_header();
-    const orientation turn(reader.exif());
-    const auto size = turn.scaled_size(stored, wanted);
+    const orientation rotation(reader.exif());
+    const auto size = rotation.scaled_size(stored, bounds);
     const auto admission = admit_image(stored, size, 0); // interlaced and 16-bit files are read by rows, too
-    return turn.make_upright(reader.read_pixels(stored, size));
+    return rotation.make_upright(reader.read_pixels(stored, size));
 }
 
 } // namespace coursegate::images

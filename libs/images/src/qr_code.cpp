@@ -18,7 +18,7 @@ qr_code make_qr_code(const std::string& text)
         throw std::runtime_error("libqrencode could not generate a QR code");
     qr_code out;
     out.side = code->width + 2 * border;
-    const auto is_inside = [&](int at) { return at >= 0 && at < code->width; };
+    const auto is_inside = [&](int coordinate) { return coordinate >= 0 && coordinate < code->width; };
     for (int y = -border; y < code->width + border; ++y)
         for (int x = -border; x < code->width + border; ++x)
             out.is_black.push_back(
@@ -30,13 +30,13 @@ std::string svg_path_of(const qr_code& code)
 {
     const auto side = static_cast<std::size_t>(code.side);
     std::string out;
-    for (std::size_t at = 0; at < code.is_black.size(); ++at) {
-        const auto from = at;
-        while (code.is_black[at]) // the border ends every run
-            ++at;
-        if (at == from)
+    for (std::size_t index = 0; index < code.is_black.size(); ++index) {
+        const auto from = index;
+        while (code.is_black[index]) // the border ends every run
+            ++index;
+        if (index == from)
             continue;
-        const auto wide = std::to_string(at - from);
+        const auto wide = std::to_string(index - from);
         out += "M" + std::to_string(from % side) + " " + std::to_string(from / side) + "h" + wide + "v1h-" +
                wide + "z";
     }

@@ -7,9 +7,10 @@
 
 namespace coursegate::images {
 
-dimensions fit_within(dimensions image, dimensions box)
+dimensions fit_within(dimensions image, dimensions bounds)
 {
-    const double scale = std::min({1.0, 1.0 * box.width / image.width, 1.0 * box.height / image.height});
+    const double scale =
+        std::min({1.0, 1.0 * bounds.width / image.width, 1.0 * bounds.height / image.height});
     const auto scaled = [&](int side) { return std::max(1, static_cast<int>(std::lround(side * scale))); };
     return {scaled(image.width), scaled(image.height)};
 }
@@ -28,14 +29,15 @@ std::vector<scaler::share> scaler::shares(int large, int small)
         return static_cast<float>(part) / static_cast<float>(large);
     };
     for (std::int64_t i = 0; i < large; ++i) {
-        const auto inside = std::min<std::int64_t>(small, large - i * small % large);
-        out.push_back({static_cast<std::size_t>(i * small / large), weight(inside), weight(small - inside)});
+        const auto overlap = std::min<std::int64_t>(small, large - i * small % large);
+        out.push_back(
+            {static_cast<std::size_t>(i * small / large), weight(overlap), weight(small - overlap)});
     }
     return out;
 }
 
 scaler::scaler(dimensions from, dimensions to)
-    : to_(to), columns_(shares(from.width, to.width)), rows_(shares(from.height, to.height)),
+    : target_size_(to), columns_(shares(from.width, to.width)), rows_(shares(from.height, to.height)),
       row_(static_cast<std::size_t>(to.width) + 1),
       sums_(static_cast<std::size_t>(to.width) * (static_cast<std::size_t>(to.height) + 1))
 {}
@@ -55,7 +57,7 @@ void scaler::add_row(const std::uint8_t* rgba, std::size_t row_index, std::size_
         row[across.index] += pixel * across.weight;
         row[across.index + 1] += pixel * across.next_weight;
     }
-    const auto width = static_cast<std::size_t>(to_.width);
+    const auto width = static_cast<std::size_t>(target_size_.width);
     const auto& down = rows_.at(row_index);
     auto* const sums = sums_.data() + down.index * width;
     for (std::size_t column = 0; column < width; ++column) {
@@ -67,7 +69,7 @@ void scaler::add_row(const std::uint8_t* rgba, std::size_t row_index, std::size_
 
 bitmap scaler::result() const
 {
-    auto out = blank_bitmap(to_);
+    auto out = blank_bitmap(target_size_);
     const auto* sum = sums_.data();
     for (auto *pixel = out.rgba.data(), *end = pixel + out.rgba.size(); pixel < end; pixel += channels, ++sum)
     {

@@ -11,7 +11,7 @@ struct dimensions
     int height = 0;
 };
 
-dimensions fit_within(dimensions image, dimensions box); // keeps the proportions, and never enlarges
+dimensions fit_within(dimensions image, dimensions bounds); // keeps the proportions, and never enlarges
 bitmap blank_bitmap(dimensions size);
 
 // Each pixel is the mean of the source pixels that it covers, weighted by their opacity.
@@ -37,7 +37,7 @@ private:
     };
     static std::vector<share> shares(int large, int small);
 
-    dimensions to_;
+    dimensions target_size_;
     std::vector<share> columns_;
     std::vector<share> rows_;
     std::vector<color> row_;  // has a spare pixel, so that each has a next one

@@ -61,7 +61,7 @@ extern "C" [[gnu::used, gnu::visibility("default")]] void* WebPSafeCalloc(
 }
 // NOLINTEND(readability-identifier-naming)
 
-bitmap decode_webp(std::string_view file, const limits& wanted)
+bitmap decode_webp(std::string_view file, const limits& bounds)
 {
     const WebPData data{reinterpret_cast<const std::uint8_t*>(file.data()), file.size()};
     WebPDecoderConfig config;
@@ -73,8 +73,8 @@ bitmap decode_webp(std::string_view file, const limits& wanted)
     const dimensions stored{config.input.width, config.input.height};
     const auto admission = admit_image(stored, {}, max_decoder_bytes);
     webp_memory_budget memory;
-    const orientation turn(find_webp_chunk(data, "EXIF"));
-    auto out = blank_bitmap(turn.scaled_size(stored, wanted));
+    const orientation rotation(find_webp_chunk(data, "EXIF"));
+    auto out = blank_bitmap(rotation.scaled_size(stored, bounds));
     config.options.use_scaling = out.width != stored.width || out.height != stored.height;
     config.options.scaled_width = out.width;
     config.options.scaled_height = out.height;
@@ -83,7 +83,7 @@ bitmap decode_webp(std::string_view file, const limits& wanted)
     config.output.u.RGBA = {out.rgba.data(), out.width * channels, out.rgba.size()};
     if (WebPDecode(data.bytes, data.size, &config) != VP8_STATUS_OK)
         throw refusal{memory.is_exceeded() ? errc::needs_too_much_memory : errc::broken};
-    return turn.make_upright(to_srgb(std::move(out), find_webp_chunk(data, "ICCP")));
+    return rotation.make_upright(to_srgb(std::move(out), find_webp_chunk(data, "ICCP")));
 }
 
 } // namespace coursegate::images

@@ -42,24 +42,24 @@ TEST_CASE("a poster is small for any input image", "[slow]")
     for (const auto& [width, height] : {std::pair{1920, 1080}, {360, 2400}, {3, 2}}) {
         const auto p = noise_bitmap(width, height);
         for (const auto& file : {encode_jpeg(p, no_limits), encode_png(p, no_limits)}) {
-            const auto made = reencode_as_jpeg(file, poster_limits);
-            REQUIRE(made.has_value());
-            CHECK(made->size() <= poster_limits.bytes);
-            const auto seen = decode(*made, no_limits);
-            REQUIRE(seen.has_value());
-            CHECK((seen->width <= 640 && seen->height <= 360));
-            CHECK(seen->width == std::min(width, seen->width));
+            const auto encoded = reencode_as_jpeg(file, poster_limits);
+            REQUIRE(encoded.has_value());
+            CHECK(encoded->size() <= poster_limits.bytes);
+            const auto decoded = decode(*encoded, no_limits);
+            REQUIRE(decoded.has_value());
+            CHECK((decoded->width <= 640 && decoded->height <= 360));
+            CHECK(decoded->width == std::min(width, decoded->width));
         }
     }
 }
 
 TEST_CASE("colours and proportions are kept, and transparency becomes white in a JPEG")
 {
-    const auto made = encode_jpeg(solid_bitmap(1280, 720, {200, 40, 40, 255}), poster_limits);
-    const auto seen = *decode(made, no_limits);
-    CHECK((seen.width == 640 && seen.height == 360));
-    CHECK(std::abs(seen.rgba[0] - 200) < 4);
-    CHECK(std::abs(seen.rgba[1] - 40) < 4);
+    const auto encoded = encode_jpeg(solid_bitmap(1280, 720, {200, 40, 40, 255}), poster_limits);
+    const auto decoded = *decode(encoded, no_limits);
+    CHECK((decoded.width == 640 && decoded.height == 360));
+    CHECK(std::abs(decoded.rgba[0] - 200) < 4);
+    CHECK(std::abs(decoded.rgba[1] - 40) < 4);
     CHECK(decode(encode_jpeg(solid_bitmap(8, 8, {0, 0, 0, 0}), poster_limits), no_limits)->rgba[0] > 250);
 
     const auto mark =

@@ -29,11 +29,11 @@ bool is_admitted_at(std::string jpeg, std::size_t width, std::size_t height)
 std::string lossless_webp(unsigned side, bool has_groups)
 {
     std::string data;
-    std::size_t at = 0;
+    std::size_t pos = 0;
     const auto put = [&](unsigned value, unsigned bits) {
-        for (unsigned i = 0; i < bits; ++i, ++at) {
-            data.resize(at / 8 + 1);
-            data.back() = static_cast<char>(data.back() | static_cast<int>((value >> i & 1) << at % 8));
+        for (unsigned i = 0; i < bits; ++i, ++pos) {
+            data.resize(pos / 8 + 1);
+            data.back() = static_cast<char>(data.back() | static_cast<int>((value >> i & 1) << pos % 8));
         }
     };
     constexpr unsigned one_symbol_codes = 0x11111; // four bits for each
@@ -66,14 +66,14 @@ TEST_CASE("a JPEG is admitted by the memory that its encoding needs")
 {
     using namespace samples;
     const auto progressive = jpeg(red_green_blue_white, JCS_RGB, jpeg_simple_progression);
-    const auto not_subsampled = jpeg(red_green_blue_white, JCS_RGB, [](auto* w) {
-        jpeg_set_colorspace(w, JCS_RGB);
-        jpeg_simple_progression(w);
+    const auto not_subsampled = jpeg(red_green_blue_white, JCS_RGB, [](auto* writer) {
+        jpeg_set_colorspace(writer, JCS_RGB);
+        jpeg_simple_progression(writer);
     });
     const jpeg_scan_info scans[]{{1, {0}, 0, 63, 0, 0}, {1, {1}, 0, 63, 0, 0}, {1, {2}, 0, 63, 0, 0}};
-    const auto scan_per_color = jpeg(red_green_blue_white, JCS_RGB, [&](auto* w) {
-        w->scan_info = scans;
-        w->num_scans = 3;
+    const auto scan_per_color = jpeg(red_green_blue_white, JCS_RGB, [&](auto* writer) {
+        writer->scan_info = scans;
+        writer->num_scans = 3;
     });
     CHECK(is_admitted_at(jpeg(), 8192, 6144));
     CHECK(is_admitted_at(jpeg({{0, 0, 0, 0}}, JCS_CMYK), 8192, 6144));

@@ -152,8 +152,8 @@ inline std::string png(const std::vector<bytes>& colors = red_green_blue_white, 
     }
     auto pixels = quarters(colors);
     std::vector<png_bytep> rows;
-    for (std::size_t at = 0; at < pixels.size(); at += pixels.size() / height)
-        rows.push_back(&pixels[at]);
+    for (std::size_t pos = 0; pos < pixels.size(); pos += pixels.size() / height)
+        rows.push_back(&pixels[pos]);
     png_set_rows(writer, info, rows.data());
     png_write_png(writer, info, PNG_TRANSFORM_PACKING, nullptr);
     png_destroy_write_struct(&writer, &info);

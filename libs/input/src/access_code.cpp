@@ -11,7 +11,7 @@
 namespace coursegate::input {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t digits_of_code = 9;
 constexpr std::size_t min_code_digits = 6; // a code with more than three zeros in front is a typing error
@@ -30,25 +30,25 @@ parse_result<std::string> parse_access_code(std::string_view text)
         return out;
     if (has_lost_zeros(*out.value)) {
         out.error.text =
-            say("The code has {n} digits instead of 9. Spreadsheets drop leading zeros, so restore the "
+            msg("The code has {n} digits instead of 9. Spreadsheets drop leading zeros, so restore the "
                 "zero and add hyphens: 012-345-678.");
         out.error.values = {{"n", std::to_string(out.value->size())}};
     }
     else
-        out.error.text = say("A Boomstream code must have 9 digits, such as 123-456-789.");
+        out.error.text = msg("A Boomstream code must have 9 digits, such as 123-456-789.");
     out.value.reset();
     return out;
 }
 
 std::string normalize_access_code(std::string_view text)
 {
-    const auto written = strip_digit_separators(text);
-    auto code = strip_spreadsheet_format(written).value.value_or(written);
+    const auto normalized = strip_digit_separators(text);
+    auto code = strip_spreadsheet_format(normalized).value.value_or(normalized);
     if (has_lost_zeros(code))
         code.insert(0, digits_of_code - code.size(), '0');
     if (is_digits(code))
         return code;
-    auto digits = written; // try without the surrounding text: "Code: 123-456-789."
+    auto digits = normalized; // try without the surrounding text: "Code: 123-456-789."
     std::erase_if(digits, [](char c) { return c < '0' || c > '9'; });
     return digits.size() == digits_of_code ? digits : code;
 }

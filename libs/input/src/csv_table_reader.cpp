@@ -16,10 +16,10 @@
 namespace coursegate::input {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::string_view separators = "\t;,|"; // ties are decided in this order
-constexpr std::string_view broken = "\xEF\xBF\xBD";
+constexpr std::string_view replacement_character = "\xEF\xBF\xBD";
 constexpr int max_lines_of_cell = 200; // an unclosed quote must not swallow the following rows
 
 // Turns every kind of blank into a space and removes invisible characters. Keeps tabs and line ends, which
@@ -36,21 +36,21 @@ utf8proc_int32_t map_table_whitespace(utf8proc_int32_t code_point, void*)
 
 std::string normalize_table_text(const std::string& text)
 {
-    utf8proc_uint8_t* made = nullptr;
+    utf8proc_uint8_t* mapped = nullptr;
     const auto size = utf8proc_map_custom(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
-        static_cast<utf8proc_ssize_t>(text.size()), &made, UTF8PROC_IGNORE, map_table_whitespace, nullptr);
-    const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(made, &std::free);
+        static_cast<utf8proc_ssize_t>(text.size()), &mapped, UTF8PROC_IGNORE, map_table_whitespace, nullptr);
+    const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(mapped, &std::free);
     if (size < 0)
         throw std::logic_error("could not decode the table");
-    return {reinterpret_cast<const char*>(made), static_cast<std::size_t>(size)};
+    return {reinterpret_cast<const char*>(mapped), static_cast<std::size_t>(size)};
 }
 
 // Line ends are \n, \r\n or \r.
 int count_lines(std::string_view text)
 {
     int out = 0;
-    for (std::size_t at = 0; at < text.size(); ++at)
-        out += text[at] == '\n' || (text[at] == '\r' && text.substr(at + 1, 1) != "\n");
+    for (std::size_t pos = 0; pos < text.size(); ++pos)
+        out += text[pos] == '\n' || (text[pos] == '\r' && text.substr(pos + 1, 1) != "\n");
     return out;
 }
 
@@ -69,31 +69,31 @@ public:
         : text_(text), ends_{separator, '\r', '\n'}, line_(line)
     {}
 
-    bool at_end() const { return at_ == text_.size(); }
+    bool at_end() const { return pos_ == text_.size(); }
     int line() const { return line_; }
 
     cell read_cell()
     {
         cell out;
-        const auto first = skip_spaces(at_);
+        const auto first = skip_spaces(pos_);
         if (const auto close = closing_quote(first)) {
             out.text = text_.substr(first + 1, *close - first - 1);
             out.is_quoted = true;
             line_ += count_lines(out.text);
-            at_ = skip_spaces(*close + 1);
+            pos_ = skip_spaces(*close + 1);
         }
         else {
-            const auto end = std::min(text_.find_first_of({ends_, 3}, at_), text_.size());
-            out.text = text_.substr(at_, end - at_);
-            at_ = end;
+            const auto end = std::min(text_.find_first_of({ends_, 3}, pos_), text_.size());
+            out.text = text_.substr(pos_, end - pos_);
+            pos_ = end;
         }
-        out.ends_row = at_end() || text_[at_] != ends_[0];
+        out.ends_row = at_end() || text_[pos_] != ends_[0];
         if (!out.ends_row) {
-            ++at_;
-            out.is_followed_by_blank = !at_end() && text_[at_] == ' ';
+            ++pos_;
+            out.is_followed_by_blank = !at_end() && text_[pos_] == ' ';
         }
         else if (!at_end()) {
-            at_ += text_.substr(at_, 2) == "\r\n" ? 2 : 1;
+            pos_ += text_.substr(pos_, 2) == "\r\n" ? 2 : 1;
             ++line_;
         }
         return out;
@@ -115,25 +115,25 @@ private:
         if (open >= text_.size() || text_[open] != '"')
             return std::nullopt;
         int lines = 0;
-        for (auto at = open + 1; at < text_.size() && lines <= max_lines_of_cell; ++at) {
-            lines += text_[at] == '\n' || text_[at] == '\r';
-            if (text_[at] != '"')
+        for (auto pos = open + 1; pos < text_.size() && lines <= max_lines_of_cell; ++pos) {
+            lines += text_[pos] == '\n' || text_[pos] == '\r';
+            if (text_[pos] != '"')
                 continue;
-            if (text_.substr(at + 1, 1) == "\"") {
-                ++at;
+            if (text_.substr(pos + 1, 1) == "\"") {
+                ++pos;
                 continue;
             }
-            const auto end = skip_spaces(at + 1);
+            const auto end = skip_spaces(pos + 1);
             const bool closes =
                 end == text_.size() || std::string_view(ends_, 3).find(text_[end]) != std::string_view::npos;
-            return closes ? std::optional(at) : std::nullopt;
+            return closes ? std::optional(pos) : std::nullopt;
         }
         return std::nullopt;
     }
 
     std::string_view text_;
     char ends_[3]; // the characters that end a cell; the separator is first
-    std::size_t at_ = 0;
+    std::size_t pos_ = 0;
     int line_;
 };
 
@@ -175,10 +175,10 @@ std::tuple<int, int> separator_score(std::string_view text, char separator)
 char detect_separator(std::string_view text)
 {
     char out = 0;
-    std::tuple<int, int> best{0, 0};
+    std::tuple<int, int> best_score{0, 0};
     for (const char c : separators)
-        if (const auto fit = separator_score(text, c); fit > best) {
-            best = fit;
+        if (const auto fit = separator_score(text, c); fit > best_score) {
+            best_score = fit;
             out = c;
         }
     return out;
@@ -200,10 +200,10 @@ std::string cell_text(const cell& source)
     const auto text = base::trimmed(source.text);
     std::string out;
     out.reserve(text.size());
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        out += text[at];
-        if (source.is_quoted && text.substr(at, 2) == "\"\"")
-            ++at;
+    for (std::size_t pos = 0; pos < text.size(); ++pos) {
+        out += text[pos];
+        if (source.is_quoted && text.substr(pos, 2) == "\"\"")
+            ++pos;
     }
     // Remove the escapes that keep a spreadsheet from reading a cell as a formula or a number: '+380…,
     // ="012".
@@ -236,7 +236,7 @@ table_row read_row(scanner& rest, std::size_t max_cells, std::size_t max_columns
             continue;
         if (columns >= max_cells)
             throw table_error(
-                limit_error(say("A table can have at most {max} columns. Remove the ones you do not need."),
+                limit_error(msg("A table can have at most {max} columns. Remove the ones you do not need."),
                     max_columns));
         out.cells.resize(columns + 1);
         out.cells.back() = std::move(text);
@@ -246,11 +246,12 @@ table_row read_row(scanner& rest, std::size_t max_cells, std::size_t max_columns
 
 void reject_workbook(std::string_view bytes)
 {
-    error_message wrong;
-    wrong.text = say("Excel workbooks are not supported. Save the sheet as CSV, or copy the cells and paste "
-                     "them here.");
+    error_message problem;
+    problem.text =
+        msg("Excel workbooks are not supported. Save the sheet as CSV, or copy the cells and paste "
+            "them here.");
     if (bytes.starts_with("PK\x03\x04") || bytes.starts_with("\xD0\xCF\x11\xE0")) // .xlsx and .ods, .xls
-        throw table_error(wrong);
+        throw table_error(problem);
 }
 
 } // namespace
@@ -263,7 +264,7 @@ const std::string& table_row::cell(std::size_t column) const
 
 bool has_invalid_bytes(std::string_view cell)
 {
-    return cell.find(broken) != cell.npos;
+    return cell.find(replacement_character) != cell.npos;
 }
 
 table read_table(std::string_view bytes, std::size_t max_rows, std::size_t max_columns)
@@ -285,7 +286,7 @@ table read_table(std::string_view bytes, std::size_t max_rows, std::size_t max_c
             continue;
         if (out.rows.size() > max_rows)
             throw table_error(limit_error(
-                say("A table can have at most {max} rows. Split it into smaller tables."), max_rows));
+                msg("A table can have at most {max} rows. Split it into smaller tables."), max_rows));
         out.rows.push_back(std::move(row));
     }
     return out;

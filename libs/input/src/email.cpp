@@ -13,7 +13,7 @@
 namespace coursegate::input {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_email_length = 254;
 constexpr std::size_t max_local_length = 64;
@@ -61,34 +61,34 @@ std::string_view extract_address(std::string_view text)
     return text;
 }
 
-// The error sentence for the invalid character at `at`.
-error_message invalid_character_error(std::string_view email, std::size_t at)
+// The error sentence for the invalid character at `pos`.
+error_message invalid_character_error(std::string_view email, std::size_t pos)
 {
     utf8proc_int32_t point = 0;
-    const auto size = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(email.data() + at),
-        static_cast<utf8proc_ssize_t>(email.size() - at), &point);
+    const auto size = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(email.data() + pos),
+        static_cast<utf8proc_ssize_t>(email.size() - pos), &point);
     error_message out;
-    if (email[at] == ' ') {
-        out.text = say("The email address cannot contain spaces.");
+    if (email[pos] == ' ') {
+        out.text = msg("The email address cannot contain spaces.");
         return out;
     }
     if (size <= 0) {
-        out.text = say("Enter a valid email address, such as name@example.org.");
+        out.text = msg("Enter a valid email address, such as name@example.org.");
         return out;
     }
-    out.values = {{"letter", std::string(email.substr(at, static_cast<std::size_t>(size)))}};
+    out.values = {{"letter", std::string(email.substr(pos, static_cast<std::size_t>(size)))}};
     const bool is_cyrillic = point >= 0x400 && point < 0x530;
     if (!is_cyrillic)
-        out.text = say("The email address cannot contain “{letter}”.");
-    else if (at == 0)
+        out.text = msg("The email address cannot contain “{letter}”.");
+    else if (pos == 0)
         out.text =
-            say("The email address starts with a Cyrillic “{letter}”. Retype it using an English keyboard "
+            msg("The email address starts with a Cyrillic “{letter}”. Retype it using an English keyboard "
                 "layout.");
     else {
         out.text =
-            say("The email address has a Cyrillic “{letter}” after “{before}”. Retype it using an English "
+            msg("The email address has a Cyrillic “{letter}” after “{before}”. Retype it using an English "
                 "keyboard layout.");
-        out.values.emplace_back("before", email.substr(0, at));
+        out.values.emplace_back("before", email.substr(0, pos));
     }
     return out;
 }
@@ -112,37 +112,38 @@ bool is_domain(std::string_view domain)
 error_message validate_email(std::string_view email)
 {
     error_message out;
-    const auto at = email.find('@');
-    if (const auto blank = email.find(' '); blank < at && at != email.npos)
+    const auto at_sign = email.find('@');
+    if (const auto blank = email.find(' '); blank < at_sign && at_sign != email.npos)
         return invalid_character_error(email, blank);
-    if (at == email.npos) {
-        out.text = say("The email address must contain an @, as in name@example.org.");
+    if (at_sign == email.npos) {
+        out.text = msg("The email address must contain an @, as in name@example.org.");
         return out;
     }
-    if (email.find('@', at + 1) != email.npos) {
-        out.text = say("There is more than one @. Enter a single email address, such as name@example.org.");
+    if (email.find('@', at_sign + 1) != email.npos) {
+        out.text = msg("There is more than one @. Enter a single email address, such as name@example.org.");
         return out;
     }
-    const auto local = email.substr(0, at);
-    const auto domain = email.substr(at + 1);
-    const auto odd_before = std::find_if_not(local.begin(), local.end(), is_local_part_char);
-    if (odd_before != local.end())
-        return invalid_character_error(email, static_cast<std::size_t>(odd_before - local.begin()));
-    const auto odd_behind = std::find_if_not(domain.begin(), domain.end(), is_domain_char);
-    if (odd_behind != domain.end())
-        return invalid_character_error(email, at + 1 + static_cast<std::size_t>(odd_behind - domain.begin()));
+    const auto local = email.substr(0, at_sign);
+    const auto domain = email.substr(at_sign + 1);
+    const auto invalid_in_local = std::find_if_not(local.begin(), local.end(), is_local_part_char);
+    if (invalid_in_local != local.end())
+        return invalid_character_error(email, static_cast<std::size_t>(invalid_in_local - local.begin()));
+    const auto invalid_in_domain = std::find_if_not(domain.begin(), domain.end(), is_domain_char);
+    if (invalid_in_domain != domain.end())
+        return invalid_character_error(
+            email, at_sign + 1 + static_cast<std::size_t>(invalid_in_domain - domain.begin()));
     if (local.empty())
-        out.text = say("The email address is missing the part before the @.");
+        out.text = msg("The email address is missing the part before the @.");
     else if (domain.empty())
-        out.text = say("The email address is missing a domain after the @, such as example.org.");
+        out.text = msg("The email address is missing a domain after the @, such as example.org.");
     else if (has_extra_dot(local) || has_extra_dot(domain))
-        out.text = say("The email address has an extra dot.");
+        out.text = msg("The email address has an extra dot.");
     else if (domain.find('.') == domain.npos) {
-        out.text = say("The domain “{domain}” is incomplete. Add an ending such as .com or .org.");
+        out.text = msg("The domain “{domain}” is incomplete. Add an ending such as .com or .org.");
         out.values = {{"domain", std::string(domain)}};
     }
     else if (email.size() > max_email_length || local.size() > max_local_length || !is_domain(domain))
-        out.text = say("Enter a valid email address, such as name@example.org.");
+        out.text = msg("Enter a valid email address, such as name@example.org.");
     return out;
 }
 
@@ -167,23 +168,24 @@ bool mixes_latin_and_cyrillic(std::string_view domain)
 // Leaves the address as it is where its domain has no ASCII form: validate_email() then names the letter.
 std::string with_ascii_domain(std::string_view email)
 {
-    const auto at = email.find('@');
-    const std::string domain(at == email.npos ? std::string_view() : email.substr(at + 1));
+    const auto at_sign = email.find('@');
+    const std::string domain(at_sign == email.npos ? std::string_view() : email.substr(at_sign + 1));
     const bool is_ascii = std::ranges::all_of(domain, [](unsigned char c) { return c < 0x80; });
     if (is_ascii || domain.size() > 4 * max_email_length || mixes_latin_and_cyrillic(domain))
         return std::string(email);
-    char* made = nullptr;
-    const int outcome = idn2_to_ascii_8z(domain.c_str(), &made, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
-    const std::unique_ptr<char, decltype(&idn2_free)> owner(made, &idn2_free);
-    return outcome == IDN2_OK ? std::string(email.substr(0, at + 1)) + made : std::string(email);
+    char* ascii_domain = nullptr;
+    const int outcome =
+        idn2_to_ascii_8z(domain.c_str(), &ascii_domain, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
+    const std::unique_ptr<char, decltype(&idn2_free)> owner(ascii_domain, &idn2_free);
+    return outcome == IDN2_OK ? std::string(email.substr(0, at_sign + 1)) + ascii_domain : std::string(email);
 }
 
 } // namespace
 
 parse_result<std::string> parse_email(std::string_view text)
 {
-    const auto written = normalize_ascii(text);
-    const auto email = with_ascii_domain(extract_address(written));
+    const auto normalized = normalize_ascii(text);
+    const auto email = with_ascii_domain(extract_address(normalized));
     parse_result<std::string> out;
     out.error = validate_email(email);
     if (out.error.empty())

@@ -14,7 +14,7 @@
 namespace coursegate::input {
 namespace {
 
-constexpr std::string_view replacement_character = "\xEF\xBF\xBD"; // U+FFFD
+constexpr std::string_view replacement_utf8 = "\xEF\xBF\xBD"; // U+FFFD
 constexpr std::size_t sample = 20'000; // how many bytes are examined to detect the encoding
 
 // The legacy encodings of our authors' systems, by iconv's names. The first wins a tie.
@@ -25,12 +25,12 @@ constexpr std::array<std::pair<const char*, const char*>, 4> legacy_encodings{{
     {"CP1252", "windows-1252"},
 }};
 
-// The character at `at` and its size; size 0: there is none.
-std::pair<utf8proc_int32_t, std::size_t> decode_utf8_at(std::string_view text, std::size_t at)
+// The character at `pos` and its size; size 0: there is none.
+std::pair<utf8proc_int32_t, std::size_t> decode_utf8_at(std::string_view text, std::size_t pos)
 {
     utf8proc_int32_t point = 0;
-    const auto size = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data() + at),
-        static_cast<utf8proc_ssize_t>(text.size() - at), &point);
+    const auto size = utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data() + pos),
+        static_cast<utf8proc_ssize_t>(text.size() - pos), &point);
     return {point, size > 0 ? static_cast<std::size_t>(size) : 0};
 }
 
@@ -46,15 +46,15 @@ std::string convert_to_utf8(std::string_view bytes, const char* from)
     auto* in = const_cast<char*>(bytes.data());
     auto left = bytes.size();
     while (left > 0) {
-        auto* to = chunk.data();
+        auto* output = chunk.data();
         auto capacity = chunk.size();
         const bool is_done =
-            iconv(converter.get(), &in, &left, &to, &capacity) != static_cast<std::size_t>(-1);
-        const auto why = errno;
+            iconv(converter.get(), &in, &left, &output, &capacity) != static_cast<std::size_t>(-1);
+        const auto error = errno;
         out.append(chunk.data(), chunk.size() - capacity);
-        if (is_done || why == E2BIG)
+        if (is_done || error == E2BIG)
             continue;
-        out += replacement_character;
+        out += replacement_utf8;
         const auto skipped = std::min(unit, left);
         in += skipped;
         left -= skipped;
@@ -66,30 +66,30 @@ std::string convert_to_utf8(std::string_view bytes, const char* from)
 // encoding with many letters has hardly any valid multi-byte sequences.
 bool is_mostly_utf8(std::string_view bytes, std::string& text)
 {
-    std::size_t whole = 0;
-    std::size_t broken = 0;
+    std::size_t valid_sequences = 0;
+    std::size_t invalid_bytes = 0;
     text.reserve(bytes.size());
-    for (std::size_t at = 0; at < bytes.size();) {
-        const auto size = decode_utf8_at(bytes, at).second;
-        whole += size > 1;
-        broken += size == 0;
-        text += size == 0 ? replacement_character : bytes.substr(at, size);
-        at += std::max<std::size_t>(size, 1);
+    for (std::size_t pos = 0; pos < bytes.size();) {
+        const auto size = decode_utf8_at(bytes, pos).second;
+        valid_sequences += size > 1;
+        invalid_bytes += size == 0;
+        text += size == 0 ? replacement_utf8 : bytes.substr(pos, size);
+        pos += std::max<std::size_t>(size, 1);
     }
-    return broken <= whole;
+    return invalid_bytes <= valid_sequences;
 }
 
 // In UTF-16, every second byte of ASCII is zero.
 const char* detect_bomless_utf16(std::string_view bytes)
 {
     std::array<std::size_t, 2> zeros{};
-    const auto some = bytes.substr(0, sample);
-    for (std::size_t at = 0; at < some.size(); ++at)
-        zeros[at % 2] += some[at] == '\0';
-    const auto enough = some.size() / 8; // emails, separators and digits are ASCII everywhere
-    if (zeros[1] > enough && zeros[0] == 0)
+    const auto prefix = bytes.substr(0, sample);
+    for (std::size_t pos = 0; pos < prefix.size(); ++pos)
+        zeros[pos % 2] += prefix[pos] == '\0';
+    const auto threshold = prefix.size() / 8; // emails, separators and digits are ASCII everywhere
+    if (zeros[1] > threshold && zeros[0] == 0)
         return "UTF-16LE";
-    return zeros[0] > enough && zeros[1] == 0 ? "UTF-16BE" : nullptr;
+    return zeros[0] > threshold && zeros[1] == 0 ? "UTF-16BE" : nullptr;
 }
 
 bool is_ascii_letter(utf8proc_int32_t code_point)
@@ -116,9 +116,9 @@ int language_score(std::string_view text)
     constexpr std::u32string_view signs = U"\u00A0«»“”„‘’–—…№°";
     int out = 0;
     utf8proc_int32_t before = 0;
-    for (std::size_t at = 0; at < text.size();) {
-        const auto [code_point, size] = decode_utf8_at(text, at);
-        at += std::max<std::size_t>(size, 1);
+    for (std::size_t pos = 0; pos < text.size();) {
+        const auto [code_point, size] = decode_utf8_at(text, pos);
+        pos += std::max<std::size_t>(size, 1);
         const auto letter = static_cast<char32_t>(code_point);
         if (is_lower_cyrillic(code_point))
             out += is_ascii_letter(before) ? -2 : frequent.find(letter) != frequent.npos ? 2 : 1;
@@ -135,16 +135,16 @@ int language_score(std::string_view text)
 
 decoded decode_legacy(std::string_view bytes)
 {
-    const auto* best = legacy_encodings.data();
-    auto limit = language_score(convert_to_utf8(bytes.substr(0, sample), best->first));
+    const auto* best_encoding = legacy_encodings.data();
+    auto limit = language_score(convert_to_utf8(bytes.substr(0, sample), best_encoding->first));
     for (const auto& other : legacy_encodings)
         if (const auto found = language_score(convert_to_utf8(bytes.substr(0, sample), other.first));
             found > limit)
         {
-            best = &other;
+            best_encoding = &other;
             limit = found;
         }
-    return {convert_to_utf8(bytes, best->first), best->second};
+    return {convert_to_utf8(bytes, best_encoding->first), best_encoding->second};
 }
 
 } // namespace

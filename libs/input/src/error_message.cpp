@@ -7,8 +7,8 @@ std::string error_message::in_english() const
     auto out = text;
     for (const auto& [name, value] : values) {
         const auto placeholder = "{" + name + "}";
-        if (const auto at = out.find(placeholder); at != out.npos)
-            out.replace(at, placeholder.size(), value);
+        if (const auto pos = out.find(placeholder); pos != out.npos)
+            out.replace(pos, placeholder.size(), value);
     }
     return out;
 }

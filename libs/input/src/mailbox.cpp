@@ -24,12 +24,12 @@ std::string main_domain(const std::string& domain)
 std::string normalize_mailbox(std::string_view email)
 {
     const auto address = base::to_lower(email);
-    const auto at = address.find('@');
-    if (at == address.npos)
+    const auto at_sign = address.find('@');
+    if (at_sign == address.npos)
         return address;
     // A leading plus begins a phone number, not a tag.
-    auto name = address.substr(0, std::min(at, address.find('+', 1)));
-    const auto domain = main_domain(address.substr(at + 1));
+    auto name = address.substr(0, std::min(at_sign, address.find('+', 1)));
+    const auto domain = main_domain(address.substr(at_sign + 1));
     if (domain == "gmail.com")
         std::erase(name, '.');
     else if (domain == "yandex.ru")

@@ -55,34 +55,34 @@ std::string to_latin_layout(std::string_view text)
 }
 
 // Adds the whole text and each of its words.
-void add_words(std::vector<std::string>& to, const std::string& text)
+void add_words(std::vector<std::string>& words, const std::string& text)
 {
-    constexpr std::string_view between = " @.-_+/:";
+    constexpr std::string_view separators = " @.-_+/:";
     const auto all = fold_for_comparison(text);
-    to.push_back(to_latin_layout(all));
+    words.push_back(to_latin_layout(all));
     for (std::size_t from = 0; from < all.size();) {
-        const auto end = std::min(all.find_first_of(between, from), all.size());
+        const auto end = std::min(all.find_first_of(separators, from), all.size());
         if (end - from >= 3)
-            to.push_back(to_latin_layout(std::string_view(all).substr(from, end - from)));
+            words.push_back(to_latin_layout(std::string_view(all).substr(from, end - from)));
         from = end + 1;
     }
 }
 
 } // namespace
 
-bool is_easy_to_guess(std::string_view password, const std::vector<std::string>& about)
+bool is_easy_to_guess(std::string_view password, const std::vector<std::string>& user_details)
 {
-    const auto typed = to_latin_layout(fold_for_comparison(password)).substr(0, max_password_length);
+    const auto normalized = to_latin_layout(fold_for_comparison(password)).substr(0, max_password_length);
     std::vector<std::string> words;
-    for (const auto& one : about)
-        add_words(words, one);
-    std::vector<const char*> known;
+    for (const auto& detail : user_details)
+        add_words(words, detail);
+    std::vector<const char*> dictionary;
     for (const auto& word : words)
         if (!word.empty())
-            known.push_back(word.c_str());
-    known.push_back(nullptr);
+            dictionary.push_back(word.c_str());
+    dictionary.push_back(nullptr);
     return is_common_password(base::to_lower(password)) ||
-           ZxcvbnMatch(typed.c_str(), known.data(), nullptr) < min_bits;
+           ZxcvbnMatch(normalized.c_str(), dictionary.data(), nullptr) < min_bits;
 }
 
 } // namespace coursegate::input

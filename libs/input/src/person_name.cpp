@@ -18,10 +18,10 @@ bool is_name_punctuation(char32_t c)
 }
 
 // "Ravi a/l Muthu" and "Priya d/o Raj", as in Malaysia and Singapore.
-bool is_patronymic_slash(std::u32string_view name, std::size_t at)
+bool is_patronymic_slash(std::u32string_view name, std::size_t pos)
 {
-    return name[at] == U'/' && at >= 2 && at + 2 < name.size() && name[at - 2] == U' ' &&
-           name[at + 2] == U' ';
+    return name[pos] == U'/' && pos >= 2 && pos + 2 < name.size() && name[pos - 2] == U' ' &&
+           name[pos + 2] == U' ';
 }
 
 } // namespace
@@ -31,13 +31,13 @@ bool is_person_name(std::string_view text)
     constexpr int max_accents = 3; // on one letter; more of them pile up over the lines above
     const auto name = to_code_points(text);
     int accents = 0;
-    for (std::size_t at = 0; at < name.size(); ++at) {
-        const auto kind = general_category(name[at]);
-        if (is_letter(name[at]) || kind == "Nl") // Nl: Roman numerals
+    for (std::size_t pos = 0; pos < name.size(); ++pos) {
+        const auto kind = general_category(name[pos]);
+        if (is_letter(name[pos]) || kind == "Nl") // Nl: Roman numerals
             accents = 0;
         else if (kind == "Mn")
             ++accents;
-        else if (kind != "Mc" && !is_name_punctuation(name[at]) && !is_patronymic_slash(name, at))
+        else if (kind != "Mc" && !is_name_punctuation(name[pos]) && !is_patronymic_slash(name, pos))
             return false;
         if (accents > max_accents)
             return false;

@@ -40,8 +40,8 @@ search_query parse_search_query(std::string_view entered)
     constexpr std::size_t length_of_id = 36;
     const auto cleaned = clean_text(entered), text = normalize_ascii(entered);
     search_query out{parse_email(entered).value.value_or(cleaned), parse_document_number(text)};
-    for (std::size_t at = 0; at + length_of_id <= text.size(); ++at)
-        if (const auto id = base::parse_uuid(text.substr(at, length_of_id)))
+    for (std::size_t pos = 0; pos + length_of_id <= text.size(); ++pos)
+        if (const auto id = base::parse_uuid(text.substr(pos, length_of_id)))
             out.ids.push_back(*id);
     out.codes = {cleaned, normalize_uppercase(last_url_segment(cleaned))};
     if (out.number)

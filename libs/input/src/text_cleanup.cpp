@@ -36,17 +36,17 @@ utf8proc_int32_t map_to_ascii(utf8proc_int32_t code_point, void*)
                                                                  : code_point;
 }
 
-std::string map_characters(std::string_view text, int options, utf8proc_custom_func each)
+std::string map_characters(std::string_view text, int options, utf8proc_custom_func map_character)
 {
     if (text.size() <= max_composed)
         options |= UTF8PROC_COMPOSE;
-    utf8proc_uint8_t* made = nullptr;
+    utf8proc_uint8_t* mapped = nullptr;
     const auto size = utf8proc_map_custom(reinterpret_cast<const utf8proc_uint8_t*>(text.data()),
-        static_cast<utf8proc_ssize_t>(text.size()), &made, static_cast<utf8proc_option_t>(options), each,
-        nullptr);
-    const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(made, &std::free);
+        static_cast<utf8proc_ssize_t>(text.size()), &mapped, static_cast<utf8proc_option_t>(options),
+        map_character, nullptr);
+    const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(mapped, &std::free);
     return size < 0 ? std::string(text)
-                    : std::string(reinterpret_cast<const char*>(made), static_cast<std::size_t>(size));
+                    : std::string(reinterpret_cast<const char*>(mapped), static_cast<std::size_t>(size));
 }
 
 bool is_printable_ascii(std::string_view text)
@@ -129,14 +129,14 @@ std::string clean_lines(std::string_view text)
 {
     std::string out, gap;
     for (bool is_fenced = false; !text.empty();) {
-        const auto typed = text.substr(0, text.find('\n'));
-        text.remove_prefix(std::min(typed.size() + 1, text.size()));
-        const auto line = clean_text(typed);
+        const auto raw_line = text.substr(0, text.find('\n'));
+        text.remove_prefix(std::min(raw_line.size() + 1, text.size()));
+        const auto line = clean_text(raw_line);
         if (is_fenced || gap.size() < 2)
             gap += '\n';
         if (line.empty())
             continue;
-        out += out.empty() ? line : gap + indentation_of(typed) + line;
+        out += out.empty() ? line : gap + indentation_of(raw_line) + line;
         gap.clear();
         is_fenced = is_fenced != line.starts_with("```");
     }
@@ -149,17 +149,17 @@ std::string_view grapheme_prefix(std::string_view text, std::size_t max_length)
     constexpr std::size_t max_grapheme_bytes = 48;
     const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(text.data());
     utf8proc_int32_t before = '\n', state = 0;
-    for (std::size_t at = 0, boundary = 0, count = 0; at < text.size(); ++count) {
+    for (std::size_t pos = 0, boundary = 0, count = 0; pos < text.size(); ++count) {
         utf8proc_int32_t code_point = 0;
         const auto size =
-            utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(text.size() - at), &code_point);
+            utf8proc_iterate(bytes + pos, static_cast<utf8proc_ssize_t>(text.size() - pos), &code_point);
         if (utf8proc_grapheme_break_stateful(before, code_point, &state) ||
-            at - boundary > max_grapheme_bytes)
-            boundary = at;
+            pos - boundary > max_grapheme_bytes)
+            boundary = pos;
         if (count == max_length)
             return text.substr(0, boundary);
         before = code_point;
-        at += size > 0 ? static_cast<std::size_t>(size) : 1;
+        pos += size > 0 ? static_cast<std::size_t>(size) : 1;
     }
     return text;
 }
@@ -193,13 +193,13 @@ std::string fold_for_comparison(std::string_view text)
     constexpr std::string_view yo = "\xD1\x91"; // ё is often written е
     constexpr std::string_view ye = "\xD0\xB5";
     std::string out;
-    for (std::size_t at = 0; at < letters.size(); ++at) {
-        if (std::string_view(letters).substr(at, yo.size()) == yo) {
+    for (std::size_t pos = 0; pos < letters.size(); ++pos) {
+        if (std::string_view(letters).substr(pos, yo.size()) == yo) {
             out += ye;
-            ++at;
+            ++pos;
         }
-        else if (letters[at] != ' ' || (!out.empty() && out.back() != ' '))
-            out += letters[at];
+        else if (letters[pos] != ' ' || (!out.empty() && out.back() != ' '))
+            out += letters[pos];
     }
     return std::string(base::trimmed(out));
 }
@@ -209,16 +209,16 @@ std::string fold_without_punctuation(std::string_view text)
     const auto all = fold_for_comparison(text);
     std::string out;
     const auto* const bytes = reinterpret_cast<const utf8proc_uint8_t*>(all.data());
-    for (std::size_t at = 0; at < all.size();) {
+    for (std::size_t pos = 0; pos < all.size();) {
         utf8proc_int32_t code_point = 0;
         const auto size =
-            utf8proc_iterate(bytes + at, static_cast<utf8proc_ssize_t>(all.size() - at), &code_point);
+            utf8proc_iterate(bytes + pos, static_cast<utf8proc_ssize_t>(all.size() - pos), &code_point);
         const auto length = size > 0 ? static_cast<std::size_t>(size) : 1;
         const auto kind = size > 0 ? utf8proc_category(code_point) : UTF8PROC_CATEGORY_CN;
         const bool is_punctuation = kind >= UTF8PROC_CATEGORY_PC && kind <= UTF8PROC_CATEGORY_PO;
         if (code_point == '#' || (!is_punctuation && !is_blank(code_point)))
-            out.append(all, at, length);
-        at += length;
+            out.append(all, pos, length);
+        pos += length;
     }
     return out;
 }

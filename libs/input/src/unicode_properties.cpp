@@ -76,11 +76,11 @@ std::u32string fold_letter(char32_t c)
     for (const char32_t a : {U'\U0001F150', U'\U0001F170', U'\U0001F1E6'})
         if (c >= a && c < a + 26)
             return {static_cast<char32_t>(U'a' + (c - a))};
-    constexpr auto how = static_cast<utf8proc_option_t>(
+    constexpr auto options = static_cast<utf8proc_option_t>(
         UTF8PROC_DECOMPOSE | UTF8PROC_COMPAT | UTF8PROC_CASEFOLD | UTF8PROC_STRIPMARK | UTF8PROC_IGNORE);
     std::array<utf8proc_int32_t, 32> parts{}; // the longest decomposition has 18
-    const auto size =
-        utf8proc_decompose_char(static_cast<utf8proc_int32_t>(c), parts.data(), parts.size(), how, nullptr);
+    const auto size = utf8proc_decompose_char(
+        static_cast<utf8proc_int32_t>(c), parts.data(), parts.size(), options, nullptr);
     return {parts.begin(), parts.begin() + std::max<utf8proc_ssize_t>(size, 0)};
 }
 

@@ -10,10 +10,10 @@ using namespace coursegate::input;
 namespace {
 
 // "a|b / c|d"
-std::string format_table(const table& t)
+std::string format_table(const table& parsed)
 {
     std::string out;
-    for (const auto& row : t.rows) {
+    for (const auto& row : parsed.rows) {
         out += out.empty() ? "" : " / ";
         for (std::size_t i = 0; i < row.cells.size(); ++i)
             out += (i == 0 ? "" : "|") + row.cells[i];
@@ -48,7 +48,7 @@ TEST_CASE("cells are parsed for any separator and any content")
         const char* bytes;
         const char* rows;
     };
-    const auto e = GENERATE(values<example>({
+    const auto sample = GENERATE(values<example>({
         {"a,b\n1,2\n", "a|b / 1|2"},
         {"a;b\r\n1;2\r\n", "a|b / 1|2"},
         {"a\tb\r1\t2", "a|b / 1|2"}, // of an old Mac
@@ -83,19 +83,19 @@ TEST_CASE("cells are parsed for any separator and any content")
         {"'+380501234567;=\"012345678\";'tis;'=1+1", "+380501234567|012345678|'tis|=1+1"},
         {"just\none\ncolumn, once", "just / one / column|once"},
     }));
-    INFO(e.bytes);
-    CHECK(parse_and_format(e.bytes) == e.rows);
+    INFO(sample.bytes);
+    CHECK(parse_and_format(sample.bytes) == sample.rows);
 }
 
 TEST_CASE("a row reports its line number, even after skipped lines")
 {
-    const auto t = read_table("sep=;\r\n\r\na;\"1\r\n2\n3\";b\r\n;;\r\nc\r\n", 9);
-    REQUIRE(t.rows.size() == 2);
-    CHECK(t.rows[0].line == 3);
-    CHECK(t.rows[1].line == 7);
-    CHECK(t.separator == ';');
-    CHECK(t.rows[1].cell(0) == "c");
-    CHECK(t.rows[1].cell(7).empty());
+    const auto parsed = read_table("sep=;\r\n\r\na;\"1\r\n2\n3\";b\r\n;;\r\nc\r\n", 9);
+    REQUIRE(parsed.rows.size() == 2);
+    CHECK(parsed.rows[0].line == 3);
+    CHECK(parsed.rows[1].line == 7);
+    CHECK(parsed.separator == ';');
+    CHECK(parsed.rows[1].cell(0) == "c");
+    CHECK(parsed.rows[1].cell(7).empty());
 }
 
 TEST_CASE("the encoding is found in the bytes")
@@ -127,18 +127,18 @@ TEST_CASE("the encoding is found in the bytes")
 
 TEST_CASE("an invalid byte affects only its own cell")
 {
-    const auto t = read_table("Имя;email\nАн\xFFна;a@b.org\nБорис;b@b.org\n", 9);
-    CHECK(t.encoding == "UTF-8");
-    REQUIRE(t.rows.size() == 3);
-    CHECK(has_invalid_bytes(t.rows[1].cell(0)));
-    CHECK_FALSE(has_invalid_bytes(t.rows[1].cell(1)));
-    CHECK(t.rows[2].cell(0) == "Борис");
+    const auto parsed = read_table("Имя;email\nАн\xFFна;a@b.org\nБорис;b@b.org\n", 9);
+    CHECK(parsed.encoding == "UTF-8");
+    REQUIRE(parsed.rows.size() == 3);
+    CHECK(has_invalid_bytes(parsed.rows[1].cell(0)));
+    CHECK_FALSE(has_invalid_bytes(parsed.rows[1].cell(1)));
+    CHECK(parsed.rows[2].cell(0) == "Борис");
     CHECK(has_invalid_bytes(read_table(std::string_view("email\na\0b@b.org", 14), 9).rows[1].cell(0)));
 }
 
 TEST_CASE("too many rows and workbooks are rejected as a whole")
 {
-    const auto wrong = [](std::string_view bytes) {
+    const auto error_of = [](std::string_view bytes) {
         try {
             read_table(bytes, 2);
         }
@@ -147,13 +147,13 @@ TEST_CASE("too many rows and workbooks are rejected as a whole")
         }
         return std::string();
     };
-    CHECK(wrong("a\n1\n2\n").empty()); // the header does not count
-    CHECK(wrong("a\n1\n2\n3").find("at most 2 rows") != std::string::npos);
-    CHECK(wrong("PK\x03\x04...").find("workbook") != std::string::npos);
+    CHECK(error_of("a\n1\n2\n").empty()); // the header does not count
+    CHECK(error_of("a\n1\n2\n3").find("at most 2 rows") != std::string::npos);
+    CHECK(error_of("PK\x03\x04...").find("workbook") != std::string::npos);
     const std::string columns(99, ',');
-    CHECK(wrong("a" + columns + "z").empty());
-    CHECK(wrong("a" + columns + ",").empty()); // empty rows do not count
-    CHECK(wrong("a" + columns + ",z").find("at most 100 columns") != std::string::npos);
+    CHECK(error_of("a" + columns + "z").empty());
+    CHECK(error_of("a" + columns + ",").empty()); // empty rows do not count
+    CHECK(error_of("a" + columns + ",z").find("at most 100 columns") != std::string::npos);
     CHECK(read_table("a" + columns + ",z", 2, max_row_cells).rows[0].cells.size() == 101);
 }
 

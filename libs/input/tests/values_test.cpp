@@ -15,21 +15,21 @@ namespace {
 
 struct example
 {
-    const char* written;
-    const char* meant;
+    const char* text;
+    const char* expected;
 };
 
 // The value, or "! " and the error message.
-std::string value_or_error(const parse_result<std::string>& u)
+std::string value_or_error(const parse_result<std::string>& result)
 {
-    REQUIRE(u.value.has_value() == u.error.empty());
-    return u.value ? *u.value : "! " + u.error.in_english();
+    REQUIRE(result.value.has_value() == result.error.empty());
+    return result.value ? *result.value : "! " + result.error.in_english();
 }
 
-std::string value_or_error(const parse_result<std::int64_t>& u)
+std::string value_or_error(const parse_result<std::int64_t>& result)
 {
-    REQUIRE(u.value.has_value() == u.error.empty());
-    return u.value ? std::to_string(*u.value) : "! " + u.error.in_english();
+    REQUIRE(result.value.has_value() == result.error.empty());
+    return result.value ? std::to_string(*result.value) : "! " + result.error.in_english();
 }
 
 bool has_prefix(const std::string& text, const std::string& prefix)
@@ -42,7 +42,7 @@ bool has_prefix(const std::string& text, const std::string& prefix)
 
 TEST_CASE("cleaning removes invisible characters and keeps the visible text")
 {
-    const auto e = GENERATE(values<example>({
+    const auto sample = GENERATE(values<example>({
         {"\u00A0\uFEFF Анна\u200B\u00A0", "Анна"},
         {"Анна\u00A0Мария", "Анна Мария"},
         {"Переменные — начало “1”", "Переменные — начало “1”"},
@@ -56,7 +56,7 @@ TEST_CASE("cleaning removes invisible characters and keeps the visible text")
         {"", ""},
         {"\u3000\u2003", ""},
     }));
-    CHECK(clean_text(e.written) == e.meant);
+    CHECK(clean_text(sample.text) == sample.expected);
 }
 
 TEST_CASE("titles and headings compare equal despite insignificant differences")
@@ -71,7 +71,7 @@ TEST_CASE("titles and headings compare equal despite insignificant differences")
 
 TEST_CASE("an email address is extracted from pasted text")
 {
-    const auto e = GENERATE(values<example>({
+    const auto sample = GENERATE(values<example>({
         {" Anna.Petrova+x@Mail.Example.org ", "Anna.Petrova+x@Mail.Example.org"},
         {"a@b-c.de", "a@b-c.de"},
         {"a@example.org\u00A0", "a@example.org"},
@@ -84,12 +84,12 @@ TEST_CASE("an email address is extracted from pasted text")
         {"ａｎｎａ＠example.org", "anna@example.org"},
         {"anna@my‑site.org", "anna@my-site.org"},
     }));
-    CHECK(value_or_error(parse_email(e.written)) == e.meant);
+    CHECK(value_or_error(parse_email(sample.text)) == sample.expected);
 }
 
 TEST_CASE("the error for an invalid email address says what is wrong")
 {
-    const auto e = GENERATE(values<example>({
+    const auto sample = GENERATE(values<example>({
         {"аnna@example.org", "! The email address starts with a Cyrillic “а”."},
         {"info@школа.рф", "info@xn--80atdl2c.xn--p1ai"},
         {"Info <info@ШКОЛА.РФ>", "info@xn--80atdl2c.xn--p1ai"},
@@ -112,30 +112,29 @@ TEST_CASE("the error for an invalid email address says what is wrong")
         {"anna@-example.org", "! Enter a valid email address, such as"},
         {"\xFF@example.org", "! Enter a valid email address, such as"},
     }));
-    CHECK(has_prefix(value_or_error(parse_email(e.written)), e.meant));
+    CHECK(has_prefix(value_or_error(parse_email(sample.text)), sample.expected));
     CHECK(parse_email("a@" + std::string(250, 'b') + ".org").value == std::nullopt);
     CHECK(parse_email(std::string(65, 'a') + "@example.org").value == std::nullopt);
 }
 
 TEST_CASE("a code is 9 digits in any groups, and one that has lost its zero is not guessed")
 {
-    for (const char* written : {"555000222", "555-000-222", "555\u00A0000\u00A0222", "555–000–222",
+    for (const char* text : {"555000222", "555-000-222", "555\u00A0000\u00A0222", "555–000–222",
              " 555 000 222.0", "５５５０００２２２", "'555000222", "55-50002-22"})
     {
-        INFO(written);
-        CHECK(value_or_error(parse_access_code(written)) == "555000222");
-        CHECK(normalize_access_code(written) == "555000222");
+        INFO(text);
+        CHECK(value_or_error(parse_access_code(text)) == "555000222");
+        CHECK(normalize_access_code(text) == "555000222");
     }
     CHECK(has_prefix(value_or_error(parse_access_code("48796695")),
         "! The code has 8 digits instead of 9. Spreadsheets drop leading zeros"));
     CHECK(normalize_access_code("48796695") == "048796695");
-    for (const char* written : {"555-000-222.", "«555 000 222»", "№555000222", "Code: 555.000.222"})
-        CHECK(normalize_access_code(written) == "555000222");
+    for (const char* text : {"555-000-222.", "«555 000 222»", "№555000222", "Code: 555.000.222"})
+        CHECK(normalize_access_code(text) == "555000222");
     CHECK(value_or_error(parse_access_code("048-796-695")) == "048796695");
     CHECK(value_or_error(parse_access_code("١٢٣٤٥٦٧٨٩")) == "123456789");
-    for (const char* written : {"", "12", "1234567890", "12345678a", "-----------", "12345678²"})
-        CHECK(
-            has_prefix(value_or_error(parse_access_code(written)), "! A Boomstream code must have 9 digits"));
+    for (const char* text : {"", "12", "1234567890", "12345678a", "-----------", "12345678²"})
+        CHECK(has_prefix(value_or_error(parse_access_code(text)), "! A Boomstream code must have 9 digits"));
     CHECK(has_prefix(value_or_error(parse_access_code("4,8797E+08")), "! The spreadsheet rounded"));
     CHECK(normalize_access_code("12").size() == 2);
     CHECK(format_access_code("048796695") == "048-796-695");
@@ -144,7 +143,7 @@ TEST_CASE("a code is 9 digits in any groups, and one that has lost its zero is n
 
 TEST_CASE("a number is read as spreadsheets write it, and never guessed")
 {
-    const auto e = GENERATE(values<example>({
+    const auto sample = GENERATE(values<example>({
         {"900000777", "900000777"},
         {"900000777.0", "900000777"},
         {"900000777,00", "900000777"},
@@ -164,31 +163,31 @@ TEST_CASE("a number is read as spreadsheets write it, and never guessed")
         {"-", "! Enter a whole number."},
         {"99999999999999999999", "! Enter a whole number."},
     }));
-    INFO(e.written);
-    CHECK(has_prefix(value_or_error(parse_integer(e.written)), e.meant));
+    INFO(sample.text);
+    CHECK(has_prefix(value_or_error(parse_integer(sample.text)), sample.expected));
 }
 
 TEST_CASE("a phone number is one that exists, as its digits with the country's code")
 {
     const std::vector<std::string> in_ukraine{"UA"};
     const std::vector<std::string> in_russia{"RU"};
-    for (const char* written : {"79161234567.0", "+7 (916) 123-45-67", "8 916 123 45 67", "89161234567",
+    for (const char* text : {"79161234567.0", "+7 (916) 123-45-67", "8 916 123 45 67", "89161234567",
              "'+79161234567", "7.9161234567E+10", "+7\u00A0916\u00A0123–45–67", "79161234567",
              "007 916 123 45 67", "tel:+7-916-123-45-67"})
     {
-        INFO(written);
-        CHECK(value_or_error(parse_phone(written)) == "79161234567");
-        CHECK(value_or_error(parse_phone(written, in_ukraine)) == "79161234567");
+        INFO(text);
+        CHECK(value_or_error(parse_phone(text)) == "79161234567");
+        CHECK(value_or_error(parse_phone(text, in_ukraine)) == "79161234567");
     }
     CHECK(value_or_error(parse_phone("916 123-45-67", in_russia)) == "79161234567");
     CHECK(value_or_error(parse_phone("050 123 45 67", in_ukraine)) == "380501234567");
     CHECK(value_or_error(parse_phone("380501234567", in_russia)) == "380501234567");
     CHECK(value_or_error(parse_phone("+49 1512 3456789", in_russia)) == "4915123456789");
-    for (const char* written : {"050 123 45 67", "12345", "+7 916 123-45-6", "+7 916 123 45 678",
-             "0000000000", "нет", "+7 916 CALL NOW", "8 916 123 45 67, 8 916 765 43 21", "79161234567.5", ""})
+    for (const char* text : {"050 123 45 67", "12345", "+7 916 123-45-6", "+7 916 123 45 678", "0000000000",
+             "нет", "+7 916 CALL NOW", "8 916 123 45 67, 8 916 765 43 21", "79161234567.5", ""})
     {
-        INFO(written);
-        CHECK(has_prefix(value_or_error(parse_phone(written, in_russia)), "! Enter a valid phone number"));
+        INFO(text);
+        CHECK(has_prefix(value_or_error(parse_phone(text, in_russia)), "! Enter a valid phone number"));
     }
     CHECK(has_prefix(value_or_error(parse_phone("7,9161E+10", in_russia)), "! The spreadsheet rounded"));
 }
@@ -199,8 +198,8 @@ TEST_CASE("values are read as other keyboards and programs write them")
     CHECK(value_or_error(parse_integer("۱۹۰")) == "190");
     CHECK(normalize_access_code("१२३ ४५६ ७८९") == "123456789");
     CHECK(value_or_error(parse_stepik_id("Stepik.org/course/7", stepik_entity::course)) == "7");
-    for (const char* written : {"«a@example.org».", "“a@example.org”", "'a@example.org'"})
-        CHECK(value_or_error(parse_email(written)) == "a@example.org");
+    for (const char* text : {"«a@example.org».", "“a@example.org”", "'a@example.org'"})
+        CHECK(value_or_error(parse_email(text)) == "a@example.org");
 }
 
 TEST_CASE("IDs are extracted from Stepik URLs")
@@ -209,10 +208,10 @@ TEST_CASE("IDs are extracted from Stepik URLs")
     struct page
     {
         const char* address;
-        stepik_entity what;
+        stepik_entity entity;
         const char* id;
     };
-    const auto p = GENERATE(values<page>({
+    const auto sample = GENERATE(values<page>({
         {"1855603", lesson, "1855603"},
         {"https://stepik.org/lesson/1855603/step/1", lesson, "1855603"},
         {"https://stepik.org/lesson/some-title-1855603/step/1?unit=1878400", lesson, "1855603"},
@@ -232,33 +231,33 @@ TEST_CASE("IDs are extracted from Stepik URLs")
         {"https://stepik.org/lesson/step1/step/1", lesson, "! Enter a Stepik lesson URL"},
         {"https://example.org/lesson/1855603", lesson, "! Enter a whole number."},
     }));
-    INFO(p.address);
-    CHECK(has_prefix(value_or_error(parse_stepik_id(p.address, p.what)), p.id));
+    INFO(sample.address);
+    CHECK(has_prefix(value_or_error(parse_stepik_id(sample.address, sample.entity)), sample.id));
 }
 
 TEST_CASE("a video code is extracted from a player URL")
 {
-    for (const char* written :
+    for (const char* text :
         {"HOP3CJoH", " HOP3CJoH\u00A0", "https://play.boomstream.com/HOP3CJoH",
             "https://play.boomstream.com/HOP3CJoH?id_recovery=123456789",
             "play.boomstream.com/HOP3CJoH/config", "https://play.boomstream.com/player.html?code=HOP3CJoH",
             "<iframe width=\"640\" src=\"https://play.boomstream.com/HOP3CJoH\" frameborder=\"0\"></iframe>"})
     {
-        INFO(written);
-        CHECK(value_or_error(parse_media_code(written)) == "HOP3CJoH");
+        INFO(text);
+        CHECK(value_or_error(parse_media_code(text)) == "HOP3CJoH");
     }
-    for (const char* written : {"", "HOP3CJo", "HOP3CJoHx", "HOP3-JoH", "НОР3СJоН",
+    for (const char* text : {"", "HOP3CJo", "HOP3CJoHx", "HOP3-JoH", "НОР3СJоН",
              "https://play.boomstream.com/", "https://play.boomstream.com"})
     {
-        INFO(written);
-        CHECK(has_prefix(value_or_error(parse_media_code(written)), "! Enter a video code of 8"));
+        INFO(text);
+        CHECK(has_prefix(value_or_error(parse_media_code(text)), "! Enter a video code of 8"));
     }
 }
 
 TEST_CASE("a promo code normalizes to one form, however it is typed")
 {
-    for (const auto* written : {"весна5", "ВЕСНА 5", " Весна\u00a05", "вес\u00adна5\u200b"})
-        CHECK(normalize_uppercase(written) == "ВЕСНА5");
+    for (const auto* text : {"весна5", "ВЕСНА 5", " Весна\u00a05", "вес\u00adна5\u200b"})
+        CHECK(normalize_uppercase(text) == "ВЕСНА5");
     CHECK(normalize_uppercase("ґей-їжак") == "ҐЕЙ-ЇЖАК");
     CHECK(normalize_uppercase("été_20") == "ÉTÉ_20");
     CHECK(normalize_uppercase("\xff") == "\xff");

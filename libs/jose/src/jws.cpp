@@ -83,10 +83,10 @@ base::secret read_rsa_parameter(const EVP_PKEY& rsa, const char* name)
     return base::secret(std::move(bytes));
 }
 
-void require_cjose(bool has_worked, const char* what)
+void require_cjose(bool has_worked, const char* operation)
 {
     if (!has_worked)
-        throw std::runtime_error(std::string("cjose could not ") + what);
+        throw std::runtime_error(std::string("cjose could not ") + operation);
 }
 
 } // namespace

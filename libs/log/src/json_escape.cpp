@@ -53,16 +53,16 @@ void append_escaped(std::string& out, std::string_view text)
         }
         const auto byte = static_cast<unsigned char>(text.front());
         if (length > 1) {
-            const auto whole = text.substr(0, length);
-            if (whole == "\xe2\x80\xa8")
+            const auto sequence = text.substr(0, length);
+            if (sequence == "\xe2\x80\xa8")
                 append_unicode_escape(out, 0x2028);
-            else if (whole == "\xe2\x80\xa9")
+            else if (sequence == "\xe2\x80\xa9")
                 append_unicode_escape(out, 0x2029);
             else if (byte == 0xc2 &&
-                     static_cast<unsigned char>(whole[1]) < 0xa0) // C1 controls steer terminals
-                append_unicode_escape(out, static_cast<unsigned char>(whole[1]));
+                     static_cast<unsigned char>(sequence[1]) < 0xa0) // C1 controls steer terminals
+                append_unicode_escape(out, static_cast<unsigned char>(sequence[1]));
             else
-                out += whole;
+                out += sequence;
         }
         else if (byte == '"')
             out += "\\\"";

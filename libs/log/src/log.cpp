@@ -83,7 +83,7 @@ struct state
 {
     std::atomic<level> lowest{level::info};
     std::atomic<sink> out{&write_to_stderr};
-    std::mutex changing;
+    std::mutex update_mutex;
     std::atomic<std::shared_ptr<const std::string>> service;
     std::atomic<std::shared_ptr<const redactor>> secrets;
 };
@@ -125,8 +125,8 @@ void append_value(std::string& line, const redactor* secrets, const value& conte
         return;
     }
     std::string number;
-    if (const auto* whole = std::get_if<std::int64_t>(&content.get()))
-        number = fmt::format("{}", *whole);
+    if (const auto* integer = std::get_if<std::int64_t>(&content.get()))
+        number = fmt::format("{}", *integer);
     else
         number = fmt::format("{}", std::get<double>(content.get()));
     const bool is_json =
@@ -165,7 +165,7 @@ std::string line_prefix(level severity, const redactor* secrets)
     return line;
 }
 
-void write_line(level severity, std::string_view message, const std::string* prefix, fields more)
+void write_line(level severity, std::string_view message, const std::string* prefix, fields extra_fields)
 {
     if (!enabled(severity))
         return;
@@ -176,7 +176,7 @@ void write_line(level severity, std::string_view message, const std::string* pre
     append_text(line, secrets, message);
     if (prefix != nullptr)
         line += *prefix;
-    for (const auto& f : more)
+    for (const auto& f : extra_fields)
         append_field(line, secrets, f);
     line += '}';
 
@@ -233,7 +233,7 @@ bool enabled(level severity)
 
 void register_secret(const base::secret& secret)
 {
-    const std::lock_guard lock{global_state().changing};
+    const std::lock_guard lock{global_state().update_mutex};
     const auto before = global_state().secrets.load();
     auto after = before ? std::make_shared<redactor>(*before) : std::make_shared<redactor>();
     if (after->add(secret.expose()))
@@ -256,41 +256,41 @@ sink set_sink(sink replacement)
     return global_state().out.exchange(replacement == nullptr ? &write_to_stderr : replacement);
 }
 
-logger logger::with(fields more) const
+logger logger::with(fields extra_fields) const
 {
     const auto secrets = global_state().secrets.load();
     auto prefix = prefix_ ? *prefix_ : std::string{};
-    for (const auto& f : more)
+    for (const auto& f : extra_fields)
         append_field(prefix, secrets.get(), f);
     logger out;
     out.prefix_ = std::make_shared<const std::string>(std::move(prefix));
     return out;
 }
 
-void logger::write(level severity, std::string_view message, fields more) const
+void logger::write(level severity, std::string_view message, fields extra_fields) const
 {
-    write_line(severity, message, prefix_.get(), more);
+    write_line(severity, message, prefix_.get(), extra_fields);
 }
 
-void write(level severity, std::string_view message, fields more)
+void write(level severity, std::string_view message, fields extra_fields)
 {
-    write_line(severity, message, nullptr, more);
+    write_line(severity, message, nullptr, extra_fields);
 }
-void debug(std::string_view message, fields more)
+void debug(std::string_view message, fields extra_fields)
 {
-    write(level::debug, message, more);
+    write(level::debug, message, extra_fields);
 }
-void info(std::string_view message, fields more)
+void info(std::string_view message, fields extra_fields)
 {
-    write(level::info, message, more);
+    write(level::info, message, extra_fields);
 }
-void warning(std::string_view message, fields more)
+void warning(std::string_view message, fields extra_fields)
 {
-    write(level::warning, message, more);
+    write(level::warning, message, extra_fields);
 }
-void error(std::string_view message, fields more)
+void error(std::string_view message, fields extra_fields)
 {
-    write(level::error, message, more);
+    write(level::error, message, extra_fields);
 }
 
 } // namespace coursegate::log

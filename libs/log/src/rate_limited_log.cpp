@@ -16,30 +16,30 @@ void rate_limited_log::flush_summaries()
     minutes_.clear();
 }
 
-void rate_limited_log::write(
-    const std::string& kind, const logger& context, level severity, std::string_view message, fields more)
+void rate_limited_log::write(const std::string& kind, const logger& context, level severity,
+    std::string_view message, fields extra_fields)
 {
     if (!enabled(severity))
         return;
     const std::lock_guard lock{mutex_};
     const auto now = now_();
     write_summaries(now);
-    const bool is_one_of_many = minutes_.size() >= kinds_ && !minutes_.contains(kind);
-    auto& window = minutes_[is_one_of_many ? std::string() : kind];
+    const bool is_overflow = minutes_.size() >= kinds_ && !minutes_.contains(kind);
+    auto& window = minutes_[is_overflow ? std::string() : kind];
     if (window.ends <= now) {
         write_summaries(window);
         window = minute{now + std::chrono::minutes(1)};
     }
     if (window.written < limit_) {
         ++window.written;
-        context.write(severity, message, more);
+        context.write(severity, message, extra_fields);
         return;
     }
     if (++window.suppressed > 1)
         return;
     window.suppressed_level = severity;
     window.message = message;
-    window.first = is_one_of_many ? logger().with({{"of", "many networks"}}) : context.with(more);
+    window.first = is_overflow ? logger().with({{"of", "many networks"}}) : context.with(extra_fields);
 }
 
 void rate_limited_log::write_summaries()

@@ -22,12 +22,12 @@ std::size_t hash_slot(std::uint32_t four)
     return (four * 2654435761U) >> 20;
 }
 
-std::string replace_char(std::string text, char from, std::string_view to)
+std::string replace_char(std::string text, char from, std::string_view replacement)
 {
     std::string out;
     for (const char c : text) {
         if (c == from)
-            out += to;
+            out += replacement;
         else
             out += c;
     }
@@ -137,16 +137,16 @@ bool redactor::add(const std::string& secret)
     return true;
 }
 
-std::size_t redactor::match_length_at(std::string_view text, std::size_t at) const
+std::size_t redactor::match_length_at(std::string_view text, std::size_t offset) const
 {
-    const auto four = first_four_bytes(text.data() + at);
+    const auto four = first_four_bytes(text.data() + offset);
     if (!heads_.test(hash_slot(four)))
         return 0;
     const auto found = patterns_.find(four);
     if (found == patterns_.end())
         return 0;
     for (const auto& pattern : found->second) {
-        if (text.substr(at, pattern.size()) == pattern)
+        if (text.substr(offset, pattern.size()) == pattern)
             return pattern.size();
     }
     return 0;

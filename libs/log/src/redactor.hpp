@@ -27,8 +27,8 @@ public:
     std::string redact(std::string_view text) const;
 
 private:
-    // Length of the longest pattern that begins at `at`, 0 for none.
-    std::size_t match_length_at(std::string_view text, std::size_t at) const;
+    // Length of the longest pattern that begins at `offset`, 0 for none.
+    std::size_t match_length_at(std::string_view text, std::size_t offset) const;
     void add_pattern(std::string pattern);
 
     static constexpr std::size_t head = 4; // patterns are at least this long

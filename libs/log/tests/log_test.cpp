@@ -51,12 +51,12 @@ TEST_CASE("what is below the level is not written, and the level changes at run 
     log::write(log::level::trace, "no");
     CHECK(lines.all().size() == 2);
 
-    log::level l = log::level::error;
-    CHECK(log::parse_level("trace", l));
-    CHECK(l == log::level::trace);
-    CHECK_FALSE(log::parse_level("loud", l));
-    CHECK_FALSE(log::parse_level("INFO", l));
-    CHECK(l == log::level::trace);
+    log::level parsed = log::level::error;
+    CHECK(log::parse_level("trace", parsed));
+    CHECK(parsed == log::level::trace);
+    CHECK_FALSE(log::parse_level("loud", parsed));
+    CHECK_FALSE(log::parse_level("INFO", parsed));
+    CHECK(parsed == log::level::trace);
 }
 
 TEST_CASE("a logger adds the fields of what is being worked on, and its copies do not share later ones")
@@ -167,11 +167,12 @@ TEST_CASE("lines of several threads never mix on standard error")
             read.append(buffer, static_cast<std::size_t>(n));
     }};
     std::vector<std::thread> writers;
-    for (int t = 0; t < 4; ++t) {
-        writers.emplace_back([t] {
+    for (int thread_index = 0; thread_index < 4; ++thread_index) {
+        writers.emplace_back([thread_index] {
             for (int i = 0; i < 200; ++i)
                 log::info("from a thread",
-                    {{"thread", t}, {"padding", std::string(300, static_cast<char>('a' + t))}});
+                    {{"thread", thread_index},
+                        {"padding", std::string(300, static_cast<char>('a' + thread_index))}});
         });
     }
     for (auto& w : writers)

@@ -13,10 +13,10 @@ namespace {
 
 rate_limited_log::clock::time_point fake_now{1h};
 
-void log_rejections(rate_limited_log& r, const std::string& network, int times = 1)
+void log_rejections(rate_limited_log& limiter, const std::string& network, int times = 1)
 {
     for (int i = 0; i < times; ++i)
-        r.write(
+        limiter.write(
             network, log::logger(), log::level::warning, "refused", {{"network", network}, {"number", i}});
 }
 
@@ -25,13 +25,13 @@ void log_rejections(rate_limited_log& r, const std::string& network, int times =
 TEST_CASE("repeated lines are limited per minute, and the rest are summarized with a count")
 {
     const log_capture lines;
-    rate_limited_log r(3, 100, [] { return fake_now; });
-    log_rejections(r, "a", 10);
-    log_rejections(r, "b");
+    rate_limited_log limiter(3, 100, [] { return fake_now; });
+    log_rejections(limiter, "a", 10);
+    log_rejections(limiter, "b");
     CHECK(lines.all().size() == 4);
 
     fake_now += 61s;
-    r.write_summaries();
+    limiter.write_summaries();
     REQUIRE(lines.all().size() == 5);
     const auto sum = lines.last();
     CHECK(sum["message"] == "refused");
@@ -39,7 +39,7 @@ TEST_CASE("repeated lines are limited per minute, and the rest are summarized wi
     CHECK(sum["number"] == 3); // the first that it stands for
     CHECK(sum["times"] == 7);
 
-    log_rejections(r, "a");
+    log_rejections(limiter, "a");
     CHECK(lines.all().size() == 6);
 }
 
@@ -47,9 +47,9 @@ TEST_CASE("log lines and memory are bounded for any number of networks")
 {
     const log_capture lines;
     {
-        rate_limited_log r(2, 10, [] { return fake_now; });
+        rate_limited_log limiter(2, 10, [] { return fake_now; });
         for (int i = 0; i < 1'000; ++i)
-            log_rejections(r, std::to_string(i));
+            log_rejections(limiter, std::to_string(i));
         CHECK(lines.all().size() == 12);
     }
     CHECK(lines.last()["times"] == 988);

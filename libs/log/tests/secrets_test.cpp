@@ -22,9 +22,9 @@ static_assert(!std::is_constructible_v<log::value, base::secret>);
 static_assert(!std::is_constructible_v<log::value, const base::secret&>);
 static_assert(!fmt::is_formattable<base::secret>::value);
 
-std::string json_text(const std::string& s)
+std::string json_text(const std::string& text)
 {
-    return nlohmann::json(s).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    return nlohmann::json(text).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 const std::vector<std::string>& secrets()
@@ -116,10 +116,10 @@ TEST_CASE("a secret never shows, whatever path it takes to the log")
             try {
                 std::rethrow_exception(failure);
             }
-            catch (const std::exception& e) {
+            catch (const std::exception& error) {
                 // what() ends at a zero byte: nothing of such a secret is left to find.
                 const bool cut = secret.find('\0') != std::string::npos;
-                log::error(cut ? "cut at zero" : "failed", {{"error", e.what()}});
+                log::error(cut ? "cut at zero" : "failed", {{"error", error.what()}});
             }
         }
 
@@ -186,10 +186,10 @@ TEST_CASE("secrets registered by several threads while others log are all kept")
 {
     const log_capture lines;
     std::vector<std::thread> threads;
-    for (int t = 0; t < 4; ++t) {
-        threads.emplace_back([t] {
+    for (int thread_index = 0; thread_index < 4; ++thread_index) {
+        threads.emplace_back([thread_index] {
             for (int i = 0; i < 25; ++i) {
-                const auto secret = fmt::format("thread-{}-key{:03}", t, i);
+                const auto secret = fmt::format("thread-{}-key{:03}", thread_index, i);
                 log::register_secret(base::secret{secret});
                 log::info("using " + secret);
             }

@@ -18,26 +18,26 @@ bool is_printable(char c)
     return c > ' ' && c < 0x7f;
 }
 
-void require_ascii_token(const std::string& text, const char* what)
+void require_ascii_token(const std::string& text, const char* field_name)
 {
     const auto fits = [](char c) { return is_printable(c) && c != '<' && c != '>' && c != ',' && c != ';'; };
     if (text.empty() || text.size() > 320 || !std::all_of(text.begin(), text.end(), fits))
-        throw std::invalid_argument(fmt::format("{} must be printable ASCII without spaces", what));
+        throw std::invalid_argument(fmt::format("{} must be printable ASCII without spaces", field_name));
 }
 
-// The length in bytes of the character at `at`; 0 if it is not valid UTF-8.
-std::size_t utf8_length_at(std::string_view text, std::size_t at)
+// The length in bytes of the character at `offset`; 0 if it is not valid UTF-8.
+std::size_t utf8_length_at(std::string_view text, std::size_t offset)
 {
-    const auto first = static_cast<unsigned char>(text[at]);
+    const auto first = static_cast<unsigned char>(text[offset]);
     const std::size_t size = first < 0x80                      ? 1
                              : (first >= 0xc2 && first < 0xe0) ? 2
                              : (first >= 0xe0 && first < 0xf0) ? 3
                              : (first >= 0xf0 && first < 0xf5) ? 4
                                                                : 0;
-    if (size == 0 || at + size > text.size())
+    if (size == 0 || offset + size > text.size())
         return 0;
     for (std::size_t i = 1; i < size; ++i)
-        if ((static_cast<unsigned char>(text[at + i]) & 0xc0U) != 0x80)
+        if ((static_cast<unsigned char>(text[offset + i]) & 0xc0U) != 0x80)
             return 0;
     return size;
 }
@@ -61,26 +61,26 @@ std::string encode_rfc2047_words(const std::string& subject)
     constexpr std::size_t max_word_length = 75;
     constexpr std::size_t before_first = std::string_view("Subject: ").size();
     std::string out;
-    for (std::size_t at = 0; at < subject.size();) {
+    for (std::size_t offset = 0; offset < subject.size();) {
         const auto capacity = out.empty() ? max_line_length - before_first : max_word_length;
         const auto bytes_of_word = (capacity - begin.size() - end.size()) / 4 * 3;
         std::size_t size = 0;
-        while (at + size < subject.size()) {
-            const auto next = utf8_length_at(subject, at + size);
+        while (offset + size < subject.size()) {
+            const auto next = utf8_length_at(subject, offset + size);
             if (size + next > bytes_of_word)
                 break;
             size += next;
         }
         // Some parsers put a space between the encoded words of a name, so break where there is one already.
-        if (const auto space = subject.substr(at, size).rfind(' ');
-            at + size < subject.size() && space != subject.npos)
+        if (const auto space = subject.substr(offset, size).rfind(' ');
+            offset + size < subject.size() && space != subject.npos)
             size = space + 1;
         if (!out.empty())
             out += "\r\n ";
         out += begin;
-        out += base::to_base64(subject.substr(at, size));
+        out += base::to_base64(subject.substr(offset, size));
         out += end;
-        at += size;
+        offset += size;
     }
     return out;
 }
@@ -97,12 +97,12 @@ std::string encode_subject(const std::string& subject)
 }
 
 // RFC 5322 3.3, in English whatever the locale.
-std::string format_date(base::time_point at)
+std::string format_date(base::time_point time)
 {
     constexpr std::array days{"Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"};
     constexpr std::array months{
         "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
-    const auto seconds = std::chrono::floor<std::chrono::seconds>(at.time_since_epoch()).count();
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(time.time_since_epoch()).count();
     const auto clock = static_cast<std::time_t>(seconds);
     std::tm utc{};
     gmtime_r(&clock, &utc);

@@ -87,12 +87,12 @@ std::string line_html(std::string_view line)
 }
 
 // Empty unless a link to the site begins in this line.
-std::string_view link_label(const lines& all, std::size_t at, const std::string& site_url)
+std::string_view link_label(const lines& all, std::size_t index, const std::string& site_url)
 {
-    const bool is_link = !site_url.empty() && at + 1 < all.size() && all[at].ends_with(':') &&
-                         all[at + 1].starts_with(site_url + "/") &&
-                         all[at + 1].find(' ') == std::string_view::npos;
-    return is_link ? all[at].substr(0, all[at].size() - 1) : "";
+    const bool is_link = !site_url.empty() && index + 1 < all.size() && all[index].ends_with(':') &&
+                         all[index + 1].starts_with(site_url + "/") &&
+                         all[index + 1].find(' ') == std::string_view::npos;
+    return is_link ? all[index].substr(0, all[index].size() - 1) : "";
 }
 
 std::string paragraphs_html(std::string_view text, const std::string& site_url)

@@ -14,42 +14,42 @@ void require_ok(CURLcode code)
         throw std::runtime_error(std::string("could not build the email: ") + curl_easy_strerror(code));
 }
 
-curl_mimepart* add_part(multipart& to, const std::string& content, const char* type, const char* encoding)
+curl_mimepart* add_part(multipart& parent, const std::string& content, const char* type, const char* encoding)
 {
-    auto* const part = curl_mime_addpart(to.parts.get());
+    auto* const part = curl_mime_addpart(parent.parts.get());
     require_ok(curl_mime_data(part, content.data(), content.size()));
     require_ok(curl_mime_type(part, type));
     require_ok(curl_mime_encoder(part, encoding));
     return part;
 }
 
-void add_text(multipart& to, const std::string& text, const char* type)
+void add_text(multipart& parent, const std::string& text, const char* type)
 {
     std::string with_crlf;
     for (const char c : text)
         if (c != '\r')
             with_crlf += c == '\n' ? "\r\n" : std::string_view(&c, 1);
-    add_part(to, with_crlf, type, "quoted-printable");
+    add_part(parent, with_crlf, type, "quoted-printable");
 }
 
-void add_image(multipart& to, const std::string& png, const std::string& content_id)
+void add_image(multipart& parent, const std::string& png, const std::string& content_id)
 {
-    auto* const part = add_part(to, png, "image/png", "base64");
+    auto* const part = add_part(parent, png, "image/png", "base64");
     auto headers = make_string_list({"Content-ID: <" + content_id + ">", "Content-Disposition: inline"});
     require_ok(curl_mime_headers(part, headers.release(), 1));
 }
 
-void add_attachment(multipart& to, const attachment& file)
+void add_attachment(multipart& parent, const attachment& file)
 {
     const auto* const type = file.name.ends_with(".pdf")   ? "application/pdf"
                              : file.name.ends_with(".ics") ? "text/calendar; charset=utf-8"
                                                            : "application/octet-stream";
-    require_ok(curl_mime_filename(add_part(to, file.content, type, "base64"), file.name.c_str()));
+    require_ok(curl_mime_filename(add_part(parent, file.content, type, "base64"), file.name.c_str()));
 }
 
-void add_nested(multipart& to, multipart inner)
+void add_nested(multipart& parent, multipart inner)
 {
-    auto* const part = curl_mime_addpart(to.parts.get());
+    auto* const part = curl_mime_addpart(parent.parts.get());
     require_ok(curl_mime_type(part, inner.type.c_str()));
     require_ok(curl_mime_subparts(part, inner.parts.release()));
 }
@@ -59,8 +59,8 @@ void add_nested(multipart& to, multipart inner)
 string_list make_string_list(const std::vector<std::string>& all)
 {
     string_list out(nullptr, &curl_slist_free_all);
-    for (const auto& one : all) {
-        auto* const head = curl_slist_append(out.get(), one.c_str());
+    for (const auto& element : all) {
+        auto* const head = curl_slist_append(out.get(), element.c_str());
         if (head == nullptr)
             throw std::bad_alloc();
         if (!out)

@@ -122,23 +122,23 @@ std::optional<email_message> compose_email(
     return out;
 }
 
-metrics::counter& tries_counter(outcome how)
+metrics::counter& tries_counter(outcome try_outcome)
 {
     return metrics::get_counter("coursegate_emails_total",
         "Attempts to send an email to the SMTP server, by outcome",
-        {{"outcome", std::string(to_string(how))}});
+        {{"outcome", std::string(to_string(try_outcome))}});
 }
 
 } // namespace
 
 void enqueue(db::transaction& tx, const queued_email& email)
 {
-    const auto box =
+    const auto ciphertext =
         email.secret_ciphertext.empty() ? db::param(nullptr) : db::bytea_param(email.secret_ciphertext);
     const auto budget = decide_budget(tx, email);
     tx.exec(insert_email, email.id, email.kind, email.user_id, email.to, email.language, email.subject,
-        email.text, box, email.until, email.not_before, budget.mailbox_id, budget.source, budget.is_dropped,
-        email.source);
+        email.text, ciphertext, email.until, email.not_before, budget.mailbox_id, budget.source,
+        budget.is_dropped, email.source);
     tx.wake_after_commit(topic);
 }
 
@@ -178,8 +178,8 @@ queue::queue(async::executor ex, db::pool& db, std::optional<settings> server, q
     if (server_)
         db.wake_when(email_is_due, loop_.waker());
     // Create the counters at 0, so that the first failure shows as an increase.
-    for (const auto how : {outcome::accepted, outcome::refused, outcome::later, outcome::unknown})
-        tries_counter(how);
+    for (const auto try_outcome : {outcome::accepted, outcome::refused, outcome::later, outcome::unknown})
+        tries_counter(try_outcome);
     held_emails_counter();
 }
 
@@ -212,10 +212,10 @@ async::task<std::chrono::microseconds> queue::send_next()
         [this](db::transaction& tx) { return claim_due_email(tx, server_->daily_budget); });
     if (!due)
         co_return db::fallback_interval;
-    const auto done = co_await deliver(*due);
-    tries_counter(done.outcome).increment();
-    co_await record_result(*due, done);
-    const bool is_away = done.code == 0 && done.cause == failure_cause::sender;
+    const auto send_result = co_await deliver(*due);
+    tries_counter(send_result.outcome).increment();
+    co_await record_result(*due, send_result);
+    const bool is_away = send_result.code == 0 && send_result.cause == failure_cause::sender;
     if (is_away)
         paused_until_ = std::chrono::steady_clock::now() + server_retry_delay;
     co_return std::chrono::seconds(0);
@@ -223,68 +223,68 @@ async::task<std::chrono::microseconds> queue::send_next()
 
 async::task<result> queue::deliver(queued_email& email)
 {
-    result done;
-    done.outcome = outcome::refused;
+    result send_result;
+    send_result.outcome = outcome::refused;
     if (email.until && *email.until < base::now()) {
-        done.why = "the email expired before it was sent";
-        co_return done;
+        send_result.reason = "the email expired before it was sent";
+        co_return send_result;
     }
     try {
         const auto text =
             co_await db_.transact([&](db::transaction& tx) { return compose_email(tx, hooks_, email); });
         if (!text) {
-            done.why = "the email is no longer needed";
-            co_return done;
+            send_result.reason = "the email is no longer needed";
+            co_return send_result;
         }
         email.to = text->to;
         auto work = [server = *server_, text = *text] { return send(server, text); };
-        done = co_await smtp_thread_.run(std::move(work));
+        send_result = co_await smtp_thread_.run(std::move(work));
     }
     catch (const base::dependency_down&) {
         throw;
     }
     catch (const std::invalid_argument& e) { // an address that no mail server would take
-        done.why = e.what();
+        send_result.reason = e.what();
     }
     catch (const std::exception& error) { // this email must not block the others
         log::error(
             "could not render email", {{"email_id", base::to_string(email.id)}, {"error", error.what()}});
-        done.outcome = outcome::later;
-        done.cause = failure_cause::message;
-        done.why = "the email could not be rendered";
+        send_result.outcome = outcome::later;
+        send_result.cause = failure_cause::message;
+        send_result.reason = "the email could not be rendered";
     }
-    co_return done;
+    co_return send_result;
 }
 
-async::task<void> queue::record_result(const queued_email& email, const result& done)
+async::task<void> queue::record_result(const queued_email& email, const result& send_result)
 {
-    std::function<void()> then;
+    std::function<void()> after_commit;
     const auto state = co_await transact_with_retry(db_, [&](db::transaction& tx) {
-        then = nullptr;
-        const auto rows =
-            done.outcome == outcome::accepted
-                ? tx.exec(mark_sent, email.id)
-                : tx.exec(mark_failed, email.id, to_string(done.outcome), done.why, to_string(done.cause));
+        after_commit = nullptr;
+        const auto rows = send_result.outcome == outcome::accepted
+                              ? tx.exec(mark_sent, email.id)
+                              : tx.exec(mark_failed, email.id, to_string(send_result.outcome),
+                                    send_result.reason, to_string(send_result.cause));
         // No row: this attempt's claim expired, and another attempt has finished the email.
         const auto out = db::get_first<email_state>(rows, "state");
         if (!out || out == email_state::waiting)
             return out;
         tx.exec(clear_text, email.id);
-        if (done.outcome == outcome::refused && done.cause == failure_cause::address)
+        if (send_result.outcome == outcome::refused && send_result.cause == failure_cause::address)
             tx.exec(insert_bounce, email.to);
         if (hooks_.on_finished)
-            then = hooks_.on_finished(tx, email,
+            after_commit = hooks_.on_finished(tx, email,
                 out == email_state::sent          ? final_status::sent
                 : out == email_state::unconfirmed ? final_status::unconfirmed
                                                   : final_status::failed);
         return out;
     });
-    if (then)
-        then();
-    if (done.outcome != outcome::accepted)
+    if (after_commit)
+        after_commit();
+    if (send_result.outcome != outcome::accepted)
         log::warning("could not send email to the SMTP server",
-            {{"email_id", base::to_string(email.id)}, {"kind", email.kind}, {"detail", done.why},
-                {"cause", std::string(to_string(done.cause))},
+            {{"email_id", base::to_string(email.id)}, {"kind", email.kind}, {"detail", send_result.reason},
+                {"cause", std::string(to_string(send_result.cause))},
                 {"state", std::string(state ? base::name_of(*state) : "")}});
 }
 

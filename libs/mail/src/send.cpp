@@ -112,8 +112,8 @@ result send(const settings& options, const email_message& email)
     const auto body = build_mime(curl.get(), email, options.site_url);
     header_lines.push_back("Content-Type: " + body.type);
     const auto headers = make_string_list(header_lines);
-    const auto set = [&](CURLoption what, auto value) {
-        if (curl_easy_setopt(curl.get(), what, value) != CURLE_OK)
+    const auto set = [&](CURLoption option, auto value) {
+        if (curl_easy_setopt(curl.get(), option, value) != CURLE_OK)
             throw std::runtime_error("libcurl does not support a required SMTP option");
     };
     set(CURLOPT_URL, server.url.c_str());

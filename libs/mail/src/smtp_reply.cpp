@@ -19,9 +19,10 @@ std::string redact(const std::string& text, const std::vector<std::string>& priv
     for (std::string word; words >> word;) {
         auto bare = base::to_lower(word.substr(0, word.find_last_not_of(punctuation) + 1));
         bare.erase(0, bare.find_first_not_of(punctuation));
-        const bool is_private =
-            word.find('@') != word.npos || word.find("%40") != word.npos ||
-            std::ranges::any_of(private_words, [&](const auto& one) { return base::to_lower(one) == bare; });
+        const bool is_private = word.find('@') != word.npos || word.find("%40") != word.npos ||
+                                std::ranges::any_of(private_words, [&](const auto& private_word) {
+                                    return base::to_lower(private_word) == bare;
+                                });
         out += (out.empty() ? "" : " ") + (is_private ? "***" : word);
     }
     std::ranges::replace_if(out, [](char c) { return c < ' ' || c > '~'; }, '?');
@@ -112,7 +113,7 @@ result classify_refusal(const smtp_reply& reply, const std::vector<std::string>&
                          mentions(base::to_lower(redact(reply.text, {})), {"receiving mail", "rate limit"});
     out.outcome = reply.code >= 500 && out.cause != failure_cause::sender && !is_busy ? outcome::refused
                                                                                       : outcome::later;
-    out.why =
+    out.reason =
         std::to_string(reply.code) + " " + redact(reply.text, private_words).substr(0, max_quoted_length);
     return out;
 }

@@ -25,10 +25,10 @@ struct mail_budget_fixture : testkit::database
     int count_sendable(int budget)
     {
         return session.transact([&](db::transaction& tx) {
-            int n = 0;
+            int count = 0;
             while (mail::claim_due_email(tx, budget))
-                ++n;
-            return n;
+                ++count;
+            return count;
         });
     }
 };

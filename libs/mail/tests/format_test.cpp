@@ -30,12 +30,12 @@ TEST_CASE("the sender and the subject name the school, in any alphabet")
           std::vector<std::string>{"From: \"Coursegate\" <site@mail.example.org>", "To: <anna@example.org>",
               "Subject: Your password | Coursegate", "Date: Fri, 2 Jan 2026 03:04:05 +0000",
               "Message-ID: <018f3c6e@mail.example.org>", "Auto-Submitted: auto-generated"});
-    auto l = email_with("x", "y");
-    l.school = "Anna's \"School\"";
-    CHECK(mail::format_headers(l, "site@example.org")[0] ==
+    auto email = email_with("x", "y");
+    email.school = "Anna's \"School\"";
+    CHECK(mail::format_headers(email, "site@example.org")[0] ==
           "From: \"Anna's \\\"School\\\"\" <site@example.org>");
-    l.school = "Школа Анны";
-    CHECK(mail::format_headers(l, "site@example.org")[0] ==
+    email.school = "Школа Анны";
+    CHECK(mail::format_headers(email, "site@example.org")[0] ==
           "From: =?UTF-8?B?0KjQutC+0LvQsCDQkNC90L3Riw==?= <site@example.org>");
 }
 

@@ -30,9 +30,9 @@ struct queue_fixture
         return out;
     }
 
-    void enqueue(const mail::queued_email& l)
+    void enqueue(const mail::queued_email& email)
     {
-        auto body = [&](db::transaction& tx) { mail::enqueue(tx, l); };
+        auto body = [&](db::transaction& tx) { mail::enqueue(tx, email); };
         testkit::run(loop, [&] { return pool.transact(body); });
     }
 
@@ -47,9 +47,9 @@ struct queue_fixture
     }
 
     // Of all emails, by their kinds.
-    std::string column_of_all(const std::string& what)
+    std::string column_of_all(const std::string& column)
     {
-        return database.query_value("select coalesce(string_agg((" + what +
+        return database.query_value("select coalesce(string_agg((" + column +
                                     ")::text, ',' order by kind), '') from telegram.mail_queue");
     }
     void reply_to_next(const std::string& command, const std::string& reply)
@@ -89,9 +89,10 @@ TEST_CASE_METHOD(queue_fixture, "an email is sent once, and nothing of it is kep
     const mail_server server;
     int reported = 0;
     mail::queue_hooks hooks;
-    hooks.on_finished = [&](db::transaction&, const mail::queued_email& l, mail::final_status how) {
-        const bool mine = l.id == email.id && l.kind == "ticket" && how == mail::final_status::sent;
-        return [&reported, mine] { reported += mine; };
+    hooks.on_finished = [&](db::transaction&, const mail::queued_email& queued, mail::final_status status) {
+        const bool is_expected =
+            queued.id == email.id && queued.kind == "ticket" && status == mail::final_status::sent;
+        return [&reported, is_expected] { reported += is_expected; };
     };
     poll_queue_once(settings_for(server), hooks);
     poll_queue_once(settings_for(server), hooks);
@@ -109,9 +110,9 @@ TEST_CASE_METHOD(queue_fixture, "an email leaves as soon as its transaction has 
     testkit::run(loop, [&]() -> async::task<void> {
         co_await queue.start();
         co_await pool.transact([](db::transaction& tx) { mail::enqueue(tx, ticket_email()); });
-        const bool there =
+        const bool has_arrived =
             co_await testkit::eventually_async(10s, [&] { return server.emails().size() == 1; });
-        CHECK(there);
+        CHECK(has_arrived);
         CHECK(queue.check().ok);
         co_await queue.stop();
     });
@@ -124,8 +125,8 @@ TEST_CASE_METHOD(queue_fixture,
     const mail_server server({{{"RCPT", "451 greylisted"}}, {{"text", ""}}, {{"text", ""}}});
     std::vector<mail::final_status> ends;
     mail::queue_hooks hooks;
-    hooks.on_finished = [&](db::transaction&, const mail::queued_email&, mail::final_status how) {
-        return [&ends, how] { ends.push_back(how); };
+    hooks.on_finished = [&](db::transaction&, const mail::queued_email&, mail::final_status status) {
+        return [&ends, status] { ends.push_back(status); };
     };
     for (const auto* seen : {"waiting true", "waiting false", "unconfirmed false", "unconfirmed false"}) {
         poll_queue_once(settings_for(server), hooks);
@@ -196,10 +197,11 @@ TEST_CASE_METHOD(queue_fixture, "an email that cannot be rendered blocks no othe
     database.sql("update telegram.mail_queue set due_at = now() - interval '1 minute'");
     enqueue(ticket_email());
     mail::queue_hooks hooks;
-    hooks.render = [](db::transaction&, const mail::queued_email& l) -> std::optional<mail::email_message> {
-        if (l.kind == "broken")
+    hooks.render = [](db::transaction&,
+                       const mail::queued_email& email) -> std::optional<mail::email_message> {
+        if (email.kind == "broken")
             throw std::runtime_error("its key is gone");
-        return mail::to_email_message(l);
+        return mail::to_email_message(email);
     };
     const mail_server server;
     poll_queue_once(settings_for(server), hooks);

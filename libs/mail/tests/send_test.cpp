@@ -100,11 +100,11 @@ TEST_CASE("refusals are told apart by their stage and their enhanced status code
 TEST_CASE("the reason quotes the whole reply, without addresses and credentials")
 {
     CHECK(send_with_replies({{"RCPT", "550-5.1.1 <anna@example.org>: unknown\r\n550 user \"Anna\" \xff"}})
-              .why == "550 5.1.1 *** unknown user *** ?");
+              .reason == "550 5.1.1 *** unknown user *** ?");
     const mail_server::replies echo{
         {"EHLO", "250-here\r\n250 AUTH PLAIN"}, {"AUTH", "334 "}, {"AHUAcA==", "535 5.7.8 bad AHUAcA=="}};
     const mail_server server({echo});
-    CHECK(mail::send(settings_for("smtp://u:p@" + server.url().substr(7)), sample_email()).why ==
+    CHECK(mail::send(settings_for("smtp://u:p@" + server.url().substr(7)), sample_email()).reason ==
           "535 5.7.8 bad ***");
 }
 
@@ -114,7 +114,7 @@ TEST_CASE("an unreachable server is a temporary failure, and the reason has no e
     CHECK(done.outcome == mail::outcome::later);
     CHECK(done.code == 0);
     for (const auto* hidden : {"secret", "anna", "First"})
-        CHECK(done.why.find(hidden) == std::string::npos);
+        CHECK(done.reason.find(hidden) == std::string::npos);
 }
 
 TEST_CASE("the server gets the login and the password as the provider gives them")

@@ -26,10 +26,10 @@ TEST_CASE("the same name and labels are the same counter")
 
 TEST_CASE("a gauge is set and moved")
 {
-    auto& g = metrics::get_gauge("test_waitlist", "Waiting");
-    g.set(5);
-    g.add(-2);
-    CHECK(g.value() == 3);
+    auto& gauge = metrics::get_gauge("test_waitlist", "Waiting");
+    gauge.set(5);
+    gauge.add(-2);
+    CHECK(gauge.value() == 3);
     CHECK_THAT(metrics::render_prometheus(), Contains("test_waitlist 3"));
 }
 

@@ -29,7 +29,7 @@ struct handoff_row
 struct claim_terms
 {
     std::string name; // claimed_by
-    std::chrono::milliseconds lasts{};
+    std::chrono::milliseconds claim_duration{};
 };
 
 // Any thread.

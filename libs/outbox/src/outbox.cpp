@@ -55,7 +55,7 @@ void add_envelopes(db::transaction& tx, const std::vector<events::envelope>& all
     const auto relay = tx.attached<handoff_queue>();
     const auto claim = relay ? relay->try_reserve(all.size()) : std::nullopt;
     const auto rows = tx.exec(add_rows, ids, types, keys, correlations, traces, bodies,
-        claim ? std::optional(claim->name) : std::nullopt, claim ? claim->lasts.count() : 0);
+        claim ? std::optional(claim->name) : std::nullopt, claim ? claim->claim_duration.count() : 0);
     if (!claim) {
         tx.wake_after_commit("outbox");
         return;

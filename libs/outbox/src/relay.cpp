@@ -101,8 +101,9 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         // A transaction failed: rows may be claimed in our name that we don't know of.
         bool lost_track = false;
         bool broker_down = false;
-        bool claims = false;       // there may be rows that nobody has claimed
-        bool after_handed = false; // the last batch came from the handoff queue, so the table is next
+        bool claims = false; // there may be rows that nobody has claimed
+        bool was_last_batch_handoff =
+            false; // the last batch came from the handoff queue, so the table is next
     };
 
     impl(async::executor ex, db::pool& database, events::publisher& destination, relay_settings configured)
@@ -146,119 +147,121 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
 
     // Returns false when the worker should go idle. Consumes the wake-up: the next claim sees everything committed
     // before this call.
-    bool take_pending(relay_worker& me)
+    bool take_pending(relay_worker& worker)
     {
         const std::lock_guard lock(mutex);
-        me.claims = me.claims || std::exchange(pending, false);
-        if (me.claims || stopping || !handed->empty())
+        worker.claims = worker.claims || std::exchange(pending, false);
+        if (worker.claims || stopping || !handed->empty())
             return true;
-        idle.push_back(&me);
+        idle.push_back(&worker);
         return false;
     }
 
-    void leave_idle(relay_worker& me, bool was_called)
+    void leave_idle(relay_worker& worker, bool was_called)
     {
         const std::lock_guard lock(mutex);
-        std::erase(idle, &me);
-        me.claims = std::exchange(pending, false) || !was_called;
+        std::erase(idle, &worker);
+        worker.claims = std::exchange(pending, false) || !was_called;
     }
 
-    async::task<void> run_worker(relay_worker& me)
+    async::task<void> run_worker(relay_worker& worker)
     {
-        const bool polls = me.number == 0;
+        const bool polls = worker.number == 0;
         if (polls)
             co_await release_dead_claims();
         while (!stopping) {
             bool called = true;
-            if (!take_pending(me)) {
-                const bool settles = !me.done.empty();
+            if (!take_pending(worker)) {
+                const bool settles = !worker.done.empty();
                 std::chrono::microseconds timeout = std::chrono::hours(24);
                 if (settles)
-                    timeout =
-                        std::max(std::chrono::ceil<std::chrono::microseconds>(me.settle_at - steady::now()),
-                            std::chrono::microseconds(1));
+                    timeout = std::max(
+                        std::chrono::ceil<std::chrono::microseconds>(worker.settle_at - steady::now()),
+                        std::chrono::microseconds(1));
                 else if (polls)
                     timeout = options.poll;
-                called = co_await me.called.wait_for(timeout);
+                called = co_await worker.called.wait_for(timeout);
                 called = called || settles;
-                leave_idle(me, called);
+                leave_idle(worker, called);
             }
-            if (polls && co_await run_housekeeping() && !called && !me.lost_track) {
-                me.claims = false; // the table was empty a moment ago
+            if (polls && co_await run_housekeeping() && !called && !worker.lost_track) {
+                worker.claims = false; // the table was empty a moment ago
                 continue;
             }
             bool more = true;
             while (!stopping && more) {
-                more = co_await process_batch(me);
+                more = co_await process_batch(worker);
                 if (more && polls)
                     co_await run_housekeeping();
             }
         }
         for (auto& row : handed->take(max_handoff_rows)) // this relay will not send them
-            me.done.unknown.push_back(row.id);
-        if (!me.done.empty())
-            co_await settle_and_claim(me, 0);
+            worker.done.unknown.push_back(row.id);
+        if (!worker.done.empty())
+            co_await settle_and_claim(worker, 0);
     }
 
     // Processes one batch. Returns false when there was nothing to send and nothing to settle.
-    async::task<bool> process_batch(relay_worker& me)
+    async::task<bool> process_batch(relay_worker& worker)
     {
         {
             const std::lock_guard lock(mutex);
-            me.claims = me.claims || std::exchange(pending, false);
+            worker.claims = worker.claims || std::exchange(pending, false);
         }
         claimed_batch batch;
-        const bool table_is_next = me.claims && me.after_handed;
-        if (!table_is_next && static_cast<int>(me.done.size()) < options.batch)
-            batch = take_handoff_rows(me);
-        me.after_handed = !batch.ids.empty();
+        const bool table_is_next = worker.claims && worker.was_last_batch_handoff;
+        if (!table_is_next && static_cast<int>(worker.done.size()) < options.batch)
+            batch = take_handoff_rows(worker);
+        worker.was_last_batch_handoff = !batch.ids.empty();
         if (batch.ids.empty()) {
             // While the broker is down, send one row at a time to test whether it is back.
-            const int limit = !me.claims ? 0 : me.broker_down ? 1 : options.batch;
-            const bool may_wait = me.done.empty() || (me.done.only_sent() && steady::now() < me.settle_at);
-            if (limit == 0 && may_wait && !me.lost_track)
+            const int limit = !worker.claims ? 0 : worker.broker_down ? 1 : options.batch;
+            const bool may_wait =
+                worker.done.empty() || (worker.done.only_sent() && steady::now() < worker.settle_at);
+            if (limit == 0 && may_wait && !worker.lost_track)
                 co_return false;
-            batch = co_await settle_and_claim(me, limit);
+            batch = co_await settle_and_claim(worker, limit);
             if (static_cast<int>(batch.ids.size()) == options.batch)
                 wake(true);
             if (batch.ids.empty()) {
-                me.claims = me.lost_track; // after a failed settle_and_claim() the pause is over: retry
-                co_return me.lost_track || !handed->empty();
+                worker.claims =
+                    worker.lost_track; // after a failed settle_and_claim() the pause is over: retry
+                co_return worker.lost_track || !handed->empty();
             }
         }
 
         const auto outcomes = co_await out.publish(std::move(batch.messages));
-        if (count(me, batch.ids, outcomes) == 0) {
-            if (!me.broker_down)
+        if (count(worker, batch.ids, outcomes) == 0) {
+            if (!worker.broker_down)
                 log::warning("the broker is not accepting events",
                     {{"waiting", static_cast<std::int64_t>(batch.ids.size())}});
-            me.broker_down = true;
-            me.claims = true; // claim the released rows again
+            worker.broker_down = true;
+            worker.claims = true; // claim the released rows again
             handed->set_open(false);
-            co_await back_off(me);
+            co_await back_off(worker);
         }
         else {
-            if (me.broker_down)
+            if (worker.broker_down)
                 wake(true); // the other workers may return to full batches
-            me.broker_down = false;
+            worker.broker_down = false;
             handed->set_open(!stopping);
-            me.pause.reset();
+            worker.pause.reset();
         }
-        if (!me.done.only_sent())
-            me.claims = true;
+        if (!worker.done.only_sent())
+            worker.claims = true;
         co_return true;
     }
 
     // Releases rows that have waited so long that their claim might expire during publishing. While the
     // broker is down, releases all rows.
-    claimed_batch take_handoff_rows(relay_worker& me)
+    claimed_batch take_handoff_rows(relay_worker& worker)
     {
         claimed_batch batch;
-        const auto too_old = steady::now() - handed->terms().lasts / 2;
+        const auto too_old = steady::now() - handed->terms().claim_duration / 2;
         for (auto& row : handed->take(static_cast<std::size_t>(options.batch))) {
-            if (me.broker_down || row.since < too_old) {
-                me.done.unknown.push_back(row.id);
-                me.claims = true;
+            if (worker.broker_down || row.since < too_old) {
+                worker.done.unknown.push_back(row.id);
+                worker.claims = true;
                 continue;
             }
             batch.ids.push_back(row.id);
@@ -293,23 +296,23 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
     // Stores the outcomes of the last batch and claims the next batch, in one transaction. Either step alone
     // is one statement: one round trip instead of three. After a crash before COMMIT the claims expire and
     // the sent rows are sent again under the same message_id. `limit` = 0: claims nothing.
-    async::task<claimed_batch> settle_and_claim(relay_worker& me, int limit)
+    async::task<claimed_batch> settle_and_claim(relay_worker& worker, int limit)
     {
-        const bool alone = !me.lost_track && (limit > 0 ? me.done.empty() : me.done.only_sent());
-        const auto body = [this, &me, limit](db::transaction& tx) {
-            const std::vector<std::string> names{me.name, handed->terms().name};
-            if (me.lost_track)
-                tx.exec(release, std::vector<std::string>{me.name});
-            if (!me.done.sent.empty())
-                tx.exec(delete_sent, me.done.sent);
-            if (!me.done.unknown.empty())
-                tx.exec(unclaim_rows, me.done.unknown, 0, names);
-            if (!me.done.refused.empty())
-                tx.exec(unclaim_rows, me.done.refused, options.refused_pause.count(), names);
+        const bool alone = !worker.lost_track && (limit > 0 ? worker.done.empty() : worker.done.only_sent());
+        const auto body = [this, &worker, limit](db::transaction& tx) {
+            const std::vector<std::string> names{worker.name, handed->terms().name};
+            if (worker.lost_track)
+                tx.exec(release, std::vector<std::string>{worker.name});
+            if (!worker.done.sent.empty())
+                tx.exec(delete_sent, worker.done.sent);
+            if (!worker.done.unknown.empty())
+                tx.exec(unclaim_rows, worker.done.unknown, 0, names);
+            if (!worker.done.refused.empty())
+                tx.exec(unclaim_rows, worker.done.refused, options.refused_pause.count(), names);
             if (limit == 0)
                 return claimed_batch{};
             return read_claimed_batch(
-                tx.exec(claim_rows, me.name, std::chrono::milliseconds(options.claim).count(), limit));
+                tx.exec(claim_rows, worker.name, std::chrono::milliseconds(options.claim).count(), limit));
         };
         std::string error;
         try {
@@ -318,8 +321,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                 batch = co_await pool.autocommit(body);
             else
                 batch = co_await pool.transact(body);
-            me.done = settlement{};
-            me.lost_track = false;
+            worker.done = settlement{};
+            worker.lost_track = false;
             record_activity();
             co_return batch;
         }
@@ -328,19 +331,19 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         }
         // Nothing is lost: the next attempt writes the settlement, and releasing by name frees a claim whose
         // COMMIT is in doubt. Sent rows are deleted by id, so releasing them first does no harm.
-        if (!me.lost_track)
+        if (!worker.lost_track)
             log::warning("the outbox is unavailable", {{"error", error}});
-        me.lost_track = true;
-        co_await back_off(me);
+        worker.lost_track = true;
+        co_await back_off(worker);
         co_return claimed_batch{};
     }
 
     // Records the outcomes of the batch; returns how many messages the broker confirmed.
-    std::size_t count(
-        relay_worker& me, const std::vector<std::int64_t>& ids, const std::vector<events::delivery>& outcomes)
+    std::size_t count(relay_worker& worker, const std::vector<std::int64_t>& ids,
+        const std::vector<events::delivery>& outcomes)
     {
-        if (me.done.empty())
-            me.settle_at = steady::now() + deleted_after;
+        if (worker.done.empty())
+            worker.settle_at = steady::now() + deleted_after;
         settlement now;
         for (std::size_t i = 0; i < ids.size(); ++i) {
             const auto outcome = i < outcomes.size() ? outcomes[i] : events::delivery::unknown;
@@ -362,18 +365,18 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
                     {"first_outbox_id", now.refused.front()}});
         }
         const auto add = [](auto& to, const auto& from) { to.insert(to.end(), from.begin(), from.end()); };
-        add(me.done.sent, now.sent);
-        add(me.done.unknown, now.unknown);
-        add(me.done.refused, now.refused);
+        add(worker.done.sent, now.sent);
+        add(worker.done.unknown, now.unknown);
+        add(worker.done.refused, now.refused);
         return now.sent.size();
     }
 
     // A pause that only stop() ends early: the worker is not in the idle list.
-    async::task<void> back_off(relay_worker& me)
+    async::task<void> back_off(relay_worker& worker)
     {
-        const auto until = steady::now() + me.pause.next();
+        const auto until = steady::now() + worker.pause.next();
         while (!stopping && steady::now() < until)
-            co_await me.called.wait_for(
+            co_await worker.called.wait_for(
                 std::chrono::duration_cast<std::chrono::microseconds>(until - steady::now()));
     }
 
@@ -476,9 +479,9 @@ async::task<void> relay::start()
         co_return;
     impl_->started = true;
     impl_->handed->set_open(true);
-    for (auto& one : impl_->workers)
+    for (auto& worker : impl_->workers)
         impl_->background.spawn(
-            "outbox worker", [self = impl_, me = one.get()] { return self->run_worker(*me); });
+            "outbox worker", [self = impl_, me = worker.get()] { return self->run_worker(*me); });
 }
 
 async::task<void> relay::stop()
@@ -486,8 +489,8 @@ async::task<void> relay::stop()
     const auto self = impl_;
     self->handed->set_open(false);
     self->stopping = true;
-    for (auto& one : self->workers)
-        one->called.set();
+    for (auto& worker : self->workers)
+        worker->called.set();
     co_await self->background.close(false);
 }
 

@@ -14,17 +14,17 @@ namespace {
 
 events::envelope some_event(const std::string& subject)
 {
-    events::envelope e;
-    e.id = base::new_uuid();
-    e.source = "/test";
-    e.type = "lesson_passed";
-    e.version = 1;
-    e.time = base::now();
-    e.subject = subject;
-    e.correlation_id = base::to_string(e.id);
-    e.traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
-    e.data = "{\"text\":\"Привет, \\\"мир\\\"\"}";
-    return e;
+    events::envelope envelope;
+    envelope.id = base::new_uuid();
+    envelope.source = "/test";
+    envelope.type = "lesson_passed";
+    envelope.version = 1;
+    envelope.time = base::now();
+    envelope.subject = subject;
+    envelope.correlation_id = base::to_string(envelope.id);
+    envelope.traceparent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+    envelope.data = "{\"text\":\"Привет, \\\"мир\\\"\"}";
+    return envelope;
 }
 
 constexpr db::statement rows{"test.rows",
@@ -42,38 +42,38 @@ struct outbox_fixture
 
 TEST_CASE("an event is one row that commits or vanishes with the change it reports")
 {
-    outbox_fixture f;
-    const auto e = some_event("course/1");
-    f.me.transact([&](db::transaction& tx) { outbox::add_envelope(tx, e); });
+    outbox_fixture fixture;
+    const auto event = some_event("course/1");
+    fixture.me.transact([&](db::transaction& tx) { outbox::add_envelope(tx, event); });
     const auto fails = [&](db::transaction& tx) {
         outbox::add_envelope(tx, some_event("course/2"));
         throw std::runtime_error("the facts did not hold");
     };
-    CHECK_THROWS(f.me.transact(fails));
-    f.me.transact([&](db::transaction& tx) {
+    CHECK_THROWS(fixture.me.transact(fails));
+    fixture.me.transact([&](db::transaction& tx) {
         const auto all = tx.exec(rows);
         REQUIRE(all.size() == 1);
-        CHECK(db::get<base::uuid>(all[0], "message_id") == e.id);
+        CHECK(db::get<base::uuid>(all[0], "message_id") == event.id);
         CHECK(db::get<std::string>(all[0], "type") == "lesson_passed");
         CHECK(db::get<std::string>(all[0], "routing_key") == "lesson_passed.v1");
-        CHECK(db::get<std::string>(all[0], "correlation_id") == e.correlation_id);
-        CHECK(db::get<std::string>(all[0], "traceparent") == e.traceparent);
-        CHECK(db::get<std::string>(all[0], "body") == e.serialize());
+        CHECK(db::get<std::string>(all[0], "correlation_id") == event.correlation_id);
+        CHECK(db::get<std::string>(all[0], "traceparent") == event.traceparent);
+        CHECK(db::get<std::string>(all[0], "body") == event.serialize());
         CHECK(db::get<bool>(all[0], "free"));
     });
 }
 
 TEST_CASE("many events are one statement and keep their order")
 {
-    outbox_fixture f;
+    outbox_fixture fixture;
     std::vector<events::envelope> all;
     for (int i = 0; i < 200; ++i)
         all.push_back(some_event("course/" + std::to_string(i)));
-    f.me.transact([&](db::transaction& tx) {
+    fixture.me.transact([&](db::transaction& tx) {
         outbox::add_envelopes(tx, all);
         outbox::add_envelopes(tx, {});
     });
-    f.me.transact([&](db::transaction& tx) {
+    fixture.me.transact([&](db::transaction& tx) {
         const auto written = tx.exec(rows);
         REQUIRE(written.size() == 200);
         for (int i = 0; i < 200; ++i) {
@@ -85,30 +85,31 @@ TEST_CASE("many events are one statement and keep their order")
 
 TEST_CASE("a message is new to a handler exactly once, however many try at the same time")
 {
-    outbox_fixture f;
-    const auto ask = [](db::session& s, const std::string& handler, const std::string& id) {
-        return s.transact([&](db::transaction& tx) { return outbox::is_first_delivery(tx, handler, id); });
+    outbox_fixture fixture;
+    const auto ask = [](db::session& session, const std::string& handler, const std::string& id) {
+        return session.transact(
+            [&](db::transaction& tx) { return outbox::is_first_delivery(tx, handler, id); });
     };
-    CHECK(ask(f.me, "a", "1"));
-    CHECK_FALSE(ask(f.me, "a", "1"));
-    CHECK(ask(f.me, "b", "1"));
-    CHECK(ask(f.me, "a", "2"));
+    CHECK(ask(fixture.me, "a", "1"));
+    CHECK_FALSE(ask(fixture.me, "a", "1"));
+    CHECK(ask(fixture.me, "b", "1"));
+    CHECK(ask(fixture.me, "a", "2"));
 
     // A handler that failed has not seen it.
     const auto fails = [](db::transaction& tx) {
         CHECK(outbox::is_first_delivery(tx, "a", "3"));
         throw std::runtime_error("not yet");
     };
-    CHECK_THROWS(f.me.transact(fails));
-    CHECK(ask(f.me, "a", "3"));
+    CHECK_THROWS(fixture.me.transact(fails));
+    CHECK(ask(fixture.me, "a", "3"));
 
     std::atomic<int> firsts{0};
     std::vector<std::thread> all;
     for (int i = 0; i < 6; ++i)
         all.emplace_back([&] {
-            db::session s(f.data.settings_as(slices::enabled_slices().front().service));
+            db::session session(fixture.data.settings_as(slices::enabled_slices().front().service));
             for (int n = 0; n < 50; ++n)
-                firsts += ask(s, "race", std::to_string(n)) ? 1 : 0;
+                firsts += ask(session, "race", std::to_string(n)) ? 1 : 0;
         });
     for (auto& t : all)
         t.join();
@@ -117,8 +118,8 @@ TEST_CASE("a message is new to a handler exactly once, however many try at the s
 
 TEST_CASE("the purge takes inbox rows older than thirty days and no others")
 {
-    outbox_fixture f;
-    f.me.transact([](db::transaction& tx) {
+    outbox_fixture fixture;
+    fixture.me.transact([](db::transaction& tx) {
         tx.exec_script(R"(
     insert into inbox (handler, message_id, received_at)
     select 'old', n::text, now() - interval '31 days'
@@ -126,10 +127,11 @@ TEST_CASE("the purge takes inbox rows older than thirty days and no others")
     select 'young', n::text, now() - interval '29 days' from generate_series(1, 100) n)");
     });
     const auto one = [](db::transaction& tx) { return outbox::purge_inbox(tx); };
-    CHECK(f.me.transact(one) == 5000);
-    CHECK(f.me.transact(one) == 1000);
-    CHECK(f.me.transact(one) == 0);
+    CHECK(fixture.me.transact(one) == 5000);
+    CHECK(fixture.me.transact(one) == 1000);
+    CHECK(fixture.me.transact(one) == 0);
     static constexpr db::statement left{
         "test.left", "select count(*) as n from inbox where handler = 'young'"};
-    CHECK(f.me.transact([](db::transaction& tx) { return db::get<int>(tx.exec(left)[0], "n"); }) == 100);
+    CHECK(
+        fixture.me.transact([](db::transaction& tx) { return db::get<int>(tx.exec(left)[0], "n"); }) == 100);
 }

@@ -22,26 +22,26 @@ namespace {
 
 amqp::topology one_queue()
 {
-    amqp::queue q;
-    q.name = "relay.things";
-    q.bindings = {"thing_done.v1"};
-    amqp::topology t;
-    t.queues.push_back(q);
-    return t;
+    amqp::queue queue;
+    queue.name = "relay.things";
+    queue.bindings = {"thing_done.v1"};
+    amqp::topology topology;
+    topology.queues.push_back(queue);
+    return topology;
 }
 
 std::vector<events::envelope> make_events(int count)
 {
     std::vector<events::envelope> out;
     for (int i = 0; i < count; ++i) {
-        events::envelope e;
-        e.id = base::new_uuid();
-        e.source = "/test";
-        e.type = "thing_done";
-        e.time = base::now();
-        e.subject = std::to_string(i);
-        e.data = "{}";
-        out.push_back(std::move(e));
+        events::envelope envelope;
+        envelope.id = base::new_uuid();
+        envelope.source = "/test";
+        envelope.type = "thing_done";
+        envelope.time = base::now();
+        envelope.subject = std::to_string(i);
+        envelope.data = "{}";
+        out.push_back(std::move(envelope));
     }
     return out;
 }
@@ -79,48 +79,50 @@ struct fixture
 
 TEST_CASE("every committed event arrives once, with its envelope as properties")
 {
-    fixture f;
-    db::pool pool(f.loop.get_executor(), f.data.settings_as(slices::enabled_slices().front().service));
-    amqp::publisher publisher(f.loop.get_executor(), f.broker.settings(), one_queue());
-    outbox::relay relay(f.loop.get_executor(), pool, publisher);
+    fixture fixture;
+    db::pool pool(
+        fixture.loop.get_executor(), fixture.data.settings_as(slices::enabled_slices().front().service));
+    amqp::publisher publisher(fixture.loop.get_executor(), fixture.broker.settings(), one_queue());
+    outbox::relay relay(fixture.loop.get_executor(), pool, publisher);
     const auto all = make_events(1200);
-    testkit::run(f.loop, [&]() -> async::task<void> {
+    testkit::run(fixture.loop, [&]() -> async::task<void> {
         co_await pool.start();
         co_await publisher.start();
         co_await relay.start();
         co_await pool.transact([&](db::transaction& tx) { outbox::add_envelopes(tx, all); });
     });
-    CHECK(f.wait_until(30s, [&] { return f.outbox_row_count() == 0; }));
-    testkit::run(f.loop, [&]() -> async::task<void> {
+    CHECK(fixture.wait_until(30s, [&] { return fixture.outbox_row_count() == 0; }));
+    testkit::run(fixture.loop, [&]() -> async::task<void> {
         co_await relay.stop();
         co_await publisher.stop();
         co_await pool.stop();
     });
 
-    amqp::inspector queues(f.broker.settings());
-    const auto got = queues.drain(f.broker.prefix() + ".relay.things", 2000);
-    REQUIRE(got.size() == all.size());
+    amqp::inspector queues(fixture.broker.settings());
+    const auto received = queues.drain(fixture.broker.prefix() + ".relay.things", 2000);
+    REQUIRE(received.size() == all.size());
     std::set<std::string> ids;
-    for (const auto& m : got)
+    for (const auto& m : received)
         ids.insert(m.message_id);
     CHECK(ids.size() == all.size());
-    CHECK(got[0].type == "thing_done");
-    CHECK(got[0].content_type == "application/cloudevents+json");
-    CHECK(got[0].body.find("\"subject\"") != std::string::npos);
+    CHECK(received[0].type == "thing_done");
+    CHECK(received[0].content_type == "application/cloudevents+json");
+    CHECK(received[0].body.find("\"subject\"") != std::string::npos);
 }
 
 TEST_CASE("a broker connection cut again and again loses no event")
 {
-    fixture f;
-    testkit::tcp_proxy between(f.broker.url());
-    auto through = f.broker.settings();
-    through.addresses = amqp::parse_addresses(base::secret(between.url(f.broker.url())));
-    db::pool pool(f.loop.get_executor(), f.data.settings_as(slices::enabled_slices().front().service));
-    amqp::publisher publisher(f.loop.get_executor(), through, one_queue());
-    outbox::relay_settings s;
-    s.batch = 50;
-    outbox::relay relay(f.loop.get_executor(), pool, publisher, s);
-    testkit::run(f.loop, [&]() -> async::task<void> {
+    fixture fixture;
+    testkit::tcp_proxy between(fixture.broker.url());
+    auto through = fixture.broker.settings();
+    through.addresses = amqp::parse_addresses(base::secret(between.url(fixture.broker.url())));
+    db::pool pool(
+        fixture.loop.get_executor(), fixture.data.settings_as(slices::enabled_slices().front().service));
+    amqp::publisher publisher(fixture.loop.get_executor(), through, one_queue());
+    outbox::relay_settings settings;
+    settings.batch = 50;
+    outbox::relay relay(fixture.loop.get_executor(), pool, publisher, settings);
+    testkit::run(fixture.loop, [&]() -> async::task<void> {
         co_await pool.start();
         co_await publisher.start();
         co_await relay.start();
@@ -132,25 +134,25 @@ TEST_CASE("a broker connection cut again and again loses no event")
         for (const auto& e : more)
             wanted.insert(base::to_string(e.id));
         const auto body = [&](db::transaction& tx) { outbox::add_envelopes(tx, more); };
-        testkit::run(f.loop, [&] { return pool.transact(body); });
+        testkit::run(fixture.loop, [&] { return pool.transact(body); });
         if (round % 3 == 1)
             between.cut_after_sent(10'000); // in the middle of a batch
         else if (round % 3 == 2)
             between.cut_after_received(50); // messages arrived, confirms did not
-        f.wait_until(100ms, [&] { return false; });
+        fixture.wait_until(100ms, [&] { return false; });
     }
-    CHECK(f.wait_until(90s, [&] { return f.outbox_row_count() == 0; }));
-    testkit::run(f.loop, [&]() -> async::task<void> {
+    CHECK(fixture.wait_until(90s, [&] { return fixture.outbox_row_count() == 0; }));
+    testkit::run(fixture.loop, [&]() -> async::task<void> {
         co_await relay.stop();
         co_await publisher.stop();
         co_await pool.stop();
     });
 
-    const auto got = f.arrived(20'000);
+    const auto received = fixture.arrived(20'000);
     std::size_t lost = 0;
     for (const auto& id : wanted)
-        lost += got.contains(id) ? 0 : 1;
+        lost += received.contains(id) ? 0 : 1;
     CHECK(lost == 0);
-    INFO("copies beyond the first: " << got.size() - wanted.size());
-    CHECK(got.size() < 3 * wanted.size());
+    INFO("copies beyond the first: " << received.size() - wanted.size());
+    CHECK(received.size() < 3 * wanted.size());
 }

@@ -36,11 +36,11 @@ public:
         ++in_flight;
         max_in_flight = std::max(max_in_flight, in_flight);
         std::vector<events::delivery> out;
-        for (const auto& m : messages) {
-            const int attempt = ++attempts[m.message_id];
-            out.push_back(decide ? decide(m, attempt) : events::delivery::confirmed);
+        for (const auto& message : messages) {
+            const int attempt = ++attempts[message.message_id];
+            out.push_back(decide ? decide(message, attempt) : events::delivery::confirmed);
             if (out.back() == events::delivery::confirmed)
-                arrived.push_back(m);
+                arrived.push_back(message);
         }
         if (takes.count() > 0)
             co_await testkit::eventually_async(takes, [] { return false; });
@@ -68,9 +68,9 @@ struct relay_fixture
     }
 
     template <class F>
-    auto run(F f, std::chrono::milliseconds limit = 60s)
+    auto run(F body, std::chrono::milliseconds limit = 60s)
     {
-        return testkit::run(loop, f, limit);
+        return testkit::run(loop, body, limit);
     }
 
     bool wait_until(std::chrono::milliseconds limit, const std::function<bool()>& done)
@@ -84,15 +84,15 @@ struct relay_fixture
         std::vector<events::envelope> all;
         std::vector<std::string> ids;
         for (int i = 0; i < count; ++i) {
-            events::envelope e;
-            e.id = base::new_uuid();
-            e.source = "/test";
-            e.type = "thing_done";
-            e.time = base::now();
-            e.subject = std::to_string(i);
-            e.data = "{}";
-            ids.push_back(base::to_string(e.id));
-            all.push_back(std::move(e));
+            events::envelope envelope;
+            envelope.id = base::new_uuid();
+            envelope.source = "/test";
+            envelope.type = "thing_done";
+            envelope.time = base::now();
+            envelope.subject = std::to_string(i);
+            envelope.data = "{}";
+            ids.push_back(base::to_string(envelope.id));
+            all.push_back(std::move(envelope));
         }
         by.transact([&](db::transaction& tx) { outbox::add_envelopes(tx, all); });
         return ids;
@@ -102,15 +102,15 @@ struct relay_fixture
     // Through the pool: wakes its relay.
     std::string insert_through_pool(db::pool& pool)
     {
-        events::envelope e;
-        e.id = base::new_uuid();
-        e.source = "/test";
-        e.type = "thing_done";
-        e.time = base::now();
-        e.data = "{}";
-        const auto body = [&](db::transaction& tx) { outbox::add_envelope(tx, e); };
+        events::envelope envelope;
+        envelope.id = base::new_uuid();
+        envelope.source = "/test";
+        envelope.type = "thing_done";
+        envelope.time = base::now();
+        envelope.data = "{}";
+        const auto body = [&](db::transaction& tx) { outbox::add_envelope(tx, envelope); };
         run([&] { return pool.transact(body); });
-        return base::to_string(e.id);
+        return base::to_string(envelope.id);
     }
 
     std::vector<std::string> claimers()
@@ -147,139 +147,141 @@ struct relay_fixture
 
 TEST_CASE("a commit of the process wakes the relay without any poll")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
-    outbox::relay_settings s;
-    s.poll = 1h;
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
+    outbox::relay_settings settings;
+    settings.poll = 1h;
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
     for (int i = 1; i <= 20; ++i) {
-        const auto id = f.insert_through_pool(pool);
-        REQUIRE(f.wait_until(20s, [&] { return out.attempts.contains(id); }));
+        const auto id = fixture.insert_through_pool(pool);
+        REQUIRE(fixture.wait_until(20s, [&] { return out.attempts.contains(id); }));
     }
-    CHECK(f.wait_until(20s, [&] { return f.outbox_row_count() == 0; }));
+    CHECK(fixture.wait_until(20s, [&] { return fixture.outbox_row_count() == 0; }));
     CHECK(relay.check().ok);
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return pool.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return pool.stop(); });
     CHECK(out.arrived.size() == 20);
 }
 
 TEST_CASE("the process's own events are passed in memory, published without a claim, and deleted")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
-    outbox::relay_settings s;
-    s.poll = 1h;
-    s.claimed_by = "me";
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    const auto before = f.insert_through_pool(pool); // nobody runs yet: left free
-    CHECK(f.claimers() == std::vector<std::string>{"-"});
-    f.run([&] { return relay.start(); });
-    REQUIRE(f.wait_until(20s, [&] { return f.outbox_row_count() == 0; }));
+    outbox::relay_settings settings;
+    settings.poll = 1h;
+    settings.claimed_by = "me";
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    const auto before = fixture.insert_through_pool(pool); // nobody runs yet: left free
+    CHECK(fixture.claimers() == std::vector<std::string>{"-"});
+    fixture.run([&] { return relay.start(); });
+    REQUIRE(fixture.wait_until(20s, [&] { return fixture.outbox_row_count() == 0; }));
 
     out.held = true;
-    const auto id = f.insert_through_pool(pool);
-    REQUIRE(f.wait_until(20s, [&] { return out.attempts.contains(id); }));
-    CHECK(f.claimers() == std::vector<std::string>{"me/handed"});
+    const auto id = fixture.insert_through_pool(pool);
+    REQUIRE(fixture.wait_until(20s, [&] { return out.attempts.contains(id); }));
+    CHECK(fixture.claimers() == std::vector<std::string>{"me/handed"});
     out.held = false;
-    CHECK(f.wait_until(20s, [&] { return f.outbox_row_count() == 0; }));
+    CHECK(fixture.wait_until(20s, [&] { return fixture.outbox_row_count() == 0; }));
 
     // What is rolled back is not sent.
-    events::envelope e;
-    e.id = base::new_uuid();
-    e.source = "/test";
-    e.type = "thing_done";
+    events::envelope envelope;
+    envelope.id = base::new_uuid();
+    envelope.source = "/test";
+    envelope.type = "thing_done";
     const auto fails = [&](db::transaction& tx) {
-        outbox::add_envelope(tx, e);
+        outbox::add_envelope(tx, envelope);
         throw std::runtime_error("no");
     };
-    CHECK_THROWS(f.run([&] { return pool.transact(fails); }));
-    const auto last = f.insert_through_pool(pool);
-    CHECK(f.wait_until(20s, [&] { return out.attempts.contains(last) && f.outbox_row_count() == 0; }));
+    CHECK_THROWS(fixture.run([&] { return pool.transact(fails); }));
+    const auto last = fixture.insert_through_pool(pool);
+    CHECK(fixture.wait_until(
+        20s, [&] { return out.attempts.contains(last) && fixture.outbox_row_count() == 0; }));
     CHECK(out.attempts.size() == 3);
     CHECK(out.attempts[before] == 1);
-    f.run([&] { return relay.stop(); });
-    f.insert_through_pool(pool); // nobody runs any more: left free
-    CHECK(f.claimers() == std::vector<std::string>{"-"});
-    f.run([&] { return pool.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    fixture.insert_through_pool(pool); // nobody runs any more: left free
+    CHECK(fixture.claimers() == std::vector<std::string>{"-"});
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("in-memory rows that the broker rejects are released and resent from the table")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     bool away = true;
     out.decide = [&](const events::outgoing&, int) {
         return away ? events::delivery::unknown : events::delivery::confirmed;
     };
-    outbox::relay_settings s;
-    s.poll = 50ms;
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
+    outbox::relay_settings settings;
+    settings.poll = 50ms;
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
     std::vector<std::string> ids;
     for (int i = 0; i < 20; ++i)
-        ids.push_back(f.insert_through_pool(pool));
-    REQUIRE(f.wait_until(
-        20s, [&] { return f.claimed_rows() <= s.workers; })); // each worker probes the broker with one row
-    CHECK(f.outbox_row_count() == 20);
+        ids.push_back(fixture.insert_through_pool(pool));
+    REQUIRE(fixture.wait_until(20s, [&] {
+        return fixture.claimed_rows() <= settings.workers;
+    })); // each worker probes the broker with one row
+    CHECK(fixture.outbox_row_count() == 20);
     away = false;
-    CHECK(f.wait_until(10s, [&] { return f.outbox_row_count() == 0; }));
+    CHECK(fixture.wait_until(10s, [&] { return fixture.outbox_row_count() == 0; }));
     CHECK(out.arrived.size() == 20);
-    const auto id = f.insert_through_pool(pool);
-    CHECK(f.wait_until(20s, [&] { return f.outbox_row_count() == 0; }));
+    const auto id = fixture.insert_through_pool(pool);
+    CHECK(fixture.wait_until(20s, [&] { return fixture.outbox_row_count() == 0; }));
     CHECK(out.attempts[id] == 1);
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return pool.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("a stream of in-memory rows does not keep the table's rows waiting")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     out.takes = 20ms;
-    outbox::relay_settings s;
-    s.workers = 1;
-    s.poll = 50ms;
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
+    outbox::relay_settings settings;
+    settings.workers = 1;
+    settings.poll = 50ms;
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
     bool writing = true;
     int written = 0;
     const auto stream = [&]() -> async::task<void> {
         while (writing) {
-            events::envelope e;
-            e.id = base::new_uuid();
-            e.source = "/test";
-            e.type = "thing_done";
-            co_await pool.transact([&](db::transaction& tx) { outbox::add_envelope(tx, e); });
+            events::envelope envelope;
+            envelope.id = base::new_uuid();
+            envelope.source = "/test";
+            envelope.type = "thing_done";
+            co_await pool.transact([&](db::transaction& tx) { outbox::add_envelope(tx, envelope); });
             ++written;
         }
     };
-    boost::asio::co_spawn(f.loop, stream(), boost::asio::detached);
-    const auto elsewhere = f.insert_events(50);
-    CHECK(f.wait_until(20s, [&] { return out.attempts.contains(elsewhere.back()); }));
+    boost::asio::co_spawn(fixture.loop, stream(), boost::asio::detached);
+    const auto elsewhere = fixture.insert_events(50);
+    CHECK(fixture.wait_until(20s, [&] { return out.attempts.contains(elsewhere.back()); }));
     writing = false;
-    CHECK(f.wait_until(10s, [&] { return f.outbox_row_count() == 0; }));
+    CHECK(fixture.wait_until(10s, [&] { return fixture.outbox_row_count() == 0; }));
     CHECK(out.arrived.size() == static_cast<std::size_t>(written) + 50);
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return pool.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("what a killed process of this host had claimed is sent as soon as a relay starts")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     char host[256] = "";
     REQUIRE(::gethostname(host, sizeof host - 1) == 0);
     const auto claimed_by = [&](const std::string& name) {
-        const auto ids = f.insert_events(1);
+        const auto ids = fixture.insert_events(1);
         constexpr db::statement claim{"test.claim", "update outbox set claimed_by = $2, claimed_until = "
                                                     "now() + interval '1 hour' where message_id = $1"};
-        f.me.transact([&](db::transaction& tx) { tx.exec(claim, *base::parse_uuid(ids[0]), name); });
+        fixture.me.transact([&](db::transaction& tx) { tx.exec(claim, *base::parse_uuid(ids[0]), name); });
         return ids[0];
     };
     // No process has a pid beyond the kernel's limit; ours belonged to another process before.
@@ -288,92 +290,92 @@ TEST_CASE("what a killed process of this host had claimed is sent as soon as a r
     const auto alive = claimed_by(fmt::format("{}:1:0badc0de:1/0", host)); // pid 1 is always there
     const auto elsewhere = claimed_by("another-host:4194999:0badc0de:1/0");
     const auto unknown = claimed_by("somebody");
-    outbox::relay_settings s;
-    s.claimed_by = fmt::format("{}:{}:a1fe", host, ::getpid());
-    const auto other_workers = claimed_by(s.claimed_by + "/1"); // which is sending it now
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
-    CHECK(f.wait_until(20s, [&] { return f.outbox_row_count() == 4; }));
+    outbox::relay_settings settings;
+    settings.claimed_by = fmt::format("{}:{}:a1fe", host, ::getpid());
+    const auto other_workers = claimed_by(settings.claimed_by + "/1"); // which is sending it now
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
+    CHECK(fixture.wait_until(20s, [&] { return fixture.outbox_row_count() == 4; }));
     CHECK(out.attempts.contains(gone));
     CHECK(out.attempts.contains(predecessor));
     CHECK(out.attempts.size() == 2);
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return pool.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("rows written elsewhere are found by the poll, sent in their order, and deleted")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
-    outbox::relay_settings s;
-    s.poll = 50ms;
-    s.batch = 100;
-    s.workers = 1;
-    const auto earlier = f.insert_events(30); // before anybody ran
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
-    auto ids = f.insert_events(1000);
-    REQUIRE(f.wait_until(20s, [&] { return out.arrived.size() == 1030; }));
-    CHECK(f.wait_until(20s, [&] { return f.outbox_row_count() == 0; }));
+    outbox::relay_settings settings;
+    settings.poll = 50ms;
+    settings.batch = 100;
+    settings.workers = 1;
+    const auto earlier = fixture.insert_events(30); // before anybody ran
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
+    auto ids = fixture.insert_events(1000);
+    REQUIRE(fixture.wait_until(20s, [&] { return out.arrived.size() == 1030; }));
+    CHECK(fixture.wait_until(20s, [&] { return fixture.outbox_row_count() == 0; }));
     ids.insert(ids.begin(), earlier.begin(), earlier.end());
     for (std::size_t i = 0; i < ids.size(); ++i)
         REQUIRE(out.arrived[i].message_id == ids[i]);
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return pool.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("workers overlap under load")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     out.held = true; // until all workers are there, however slow they are
-    outbox::relay_settings s;
-    s.batch = 50;
-    s.workers = 3;
-    f.insert_events(2000);
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
-    CHECK(f.wait_until(30s, [&] { return out.in_flight == 3; }));
+    outbox::relay_settings settings;
+    settings.batch = 50;
+    settings.workers = 3;
+    fixture.insert_events(2000);
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
+    CHECK(fixture.wait_until(30s, [&] { return out.in_flight == 3; }));
     out.held = false;
-    CHECK(f.wait_until(30s, [&] { return out.arrived.size() == 2000 && out.in_flight == 0; }));
+    CHECK(fixture.wait_until(30s, [&] { return out.arrived.size() == 2000 && out.in_flight == 0; }));
     CHECK(out.max_in_flight == 3);
     CHECK(out.batches < 60); // full ones, not one per row
-    f.run([&] { return relay.stop(); });
-    CHECK(f.outbox_row_count() == 0);
-    f.run([&] { return pool.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    CHECK(fixture.outbox_row_count() == 0);
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("what the broker does not confirm is sent again under the same id")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     out.decide = [](const events::outgoing&, int attempt) {
         return attempt == 1   ? events::delivery::unknown
                : attempt == 2 ? events::delivery::refused
                               : events::delivery::confirmed;
     };
-    outbox::relay_settings s;
-    s.refused_pause = 300ms;
-    s.poll = 100ms;
-    const auto ids = f.insert_events(10);
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
-    REQUIRE(f.wait_until(30s, [&] { return out.arrived.size() == 10; }));
-    CHECK(f.wait_until(20s, [&] { return f.outbox_row_count() == 0; }));
+    outbox::relay_settings settings;
+    settings.refused_pause = 300ms;
+    settings.poll = 100ms;
+    const auto ids = fixture.insert_events(10);
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
+    REQUIRE(fixture.wait_until(30s, [&] { return out.arrived.size() == 10; }));
+    CHECK(fixture.wait_until(20s, [&] { return fixture.outbox_row_count() == 0; }));
     for (const auto& id : ids)
         CHECK(out.attempts[id] == 3);
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return pool.stop(); });
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("during a broker outage the relay probes with one row, then resumes at full speed")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     bool away = true;
     int asked = 0;
@@ -381,87 +383,89 @@ TEST_CASE("during a broker outage the relay probes with one row, then resumes at
         ++asked;
         return away ? events::delivery::unknown : events::delivery::confirmed;
     };
-    outbox::relay_settings s;
-    s.batch = 100;
-    f.insert_events(1000);
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
-    f.wait_until(3s, [] { return false; });
-    CHECK(asked <= 2 * s.batch + 40); // one full batch per worker, then single rows with growing pauses
-    CHECK(f.outbox_row_count() == 1000);
+    outbox::relay_settings settings;
+    settings.batch = 100;
+    fixture.insert_events(1000);
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
+    fixture.wait_until(3s, [] { return false; });
+    CHECK(
+        asked <= 2 * settings.batch + 40); // one full batch per worker, then single rows with growing pauses
+    CHECK(fixture.outbox_row_count() == 1000);
     away = false;
-    CHECK(f.wait_until(20s, [&] { return out.arrived.size() == 1000; }));
-    f.run([&] { return relay.stop(); });
-    CHECK(f.outbox_row_count() == 0);
-    f.run([&] { return pool.stop(); });
+    CHECK(fixture.wait_until(20s, [&] { return out.arrived.size() == 1000; }));
+    fixture.run([&] { return relay.stop(); });
+    CHECK(fixture.outbox_row_count() == 0);
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("the claim of a relay that died runs out and another one sends")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
-    f.insert_events(5);
-    f.me.transact([](db::transaction& tx) {
+    fixture.insert_events(5);
+    fixture.me.transact([](db::transaction& tx) {
         tx.exec_script("update outbox set claimed_by = 'dead', claimed_until = now() + interval '1 hour'");
     });
-    outbox::relay_settings s;
-    s.poll = 50ms;
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
-    CHECK_FALSE(f.wait_until(200ms, [&] { return !out.arrived.empty(); }));
-    f.me.transact([](db::transaction& tx) { tx.exec_script("update outbox set claimed_until = now()"); });
-    CHECK(f.wait_until(10s, [&] { return out.arrived.size() == 5; }));
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return pool.stop(); });
+    outbox::relay_settings settings;
+    settings.poll = 50ms;
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
+    CHECK_FALSE(fixture.wait_until(200ms, [&] { return !out.arrived.empty(); }));
+    fixture.me.transact(
+        [](db::transaction& tx) { tx.exec_script("update outbox set claimed_until = now()"); });
+    CHECK(fixture.wait_until(10s, [&] { return out.arrived.size() == 5; }));
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("stopping waits for the batch in flight and records its outcome")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     out.held = true;
-    f.insert_events(5);
-    outbox::relay relay(f.loop.get_executor(), pool, out);
-    f.run([&] { return relay.start(); });
-    REQUIRE(f.wait_until(20s, [&] { return out.in_flight == 1; }));
-    f.run([&]() -> async::task<void> {
+    fixture.insert_events(5);
+    outbox::relay relay(fixture.loop.get_executor(), pool, out);
+    fixture.run([&] { return relay.start(); });
+    REQUIRE(fixture.wait_until(20s, [&] { return out.in_flight == 1; }));
+    fixture.run([&]() -> async::task<void> {
         const auto release = [&]() -> async::task<void> {
             co_await testkit::yield(); // stop() has begun
             out.held = false;
         };
-        boost::asio::co_spawn(f.loop, release(), boost::asio::detached);
+        boost::asio::co_spawn(fixture.loop, release(), boost::asio::detached);
         co_await relay.stop();
     });
     CHECK(out.arrived.size() == 5);
-    CHECK(f.outbox_row_count() == 0);
-    f.run([&] { return pool.stop(); });
+    CHECK(fixture.outbox_row_count() == 0);
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("an event that can't be sent for a minute shows in the health")
 {
-    relay_fixture f;
-    db::pool pool(f.loop.get_executor(), f.options);
+    relay_fixture fixture;
+    db::pool pool(fixture.loop.get_executor(), fixture.options);
     scripted_publisher out;
     out.decide = [](const events::outgoing&, int) { return events::delivery::unknown; };
-    f.insert_events(1);
-    f.me.transact([](db::transaction& tx) {
+    fixture.insert_events(1);
+    fixture.me.transact([](db::transaction& tx) {
         tx.exec_script("update outbox set created_at = now() - interval '2 minutes'");
     });
-    outbox::relay_settings s;
-    s.poll = 50ms;
-    outbox::relay relay(f.loop.get_executor(), pool, out, s);
-    f.run([&] { return relay.start(); });
-    CHECK(f.wait_until(20s, [&] { return !relay.check().ok; }));
+    outbox::relay_settings settings;
+    settings.poll = 50ms;
+    outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
+    fixture.run([&] { return relay.start(); });
+    CHECK(fixture.wait_until(20s, [&] { return !relay.check().ok; }));
     CHECK(relay.check().detail.find("oldest unsent event is 12") != std::string::npos);
     const auto shown = metrics::render_prometheus();
     CHECK(shown.find("\ncoursegate_outbox_oldest_seconds 12") != std::string::npos);
     CHECK(shown.find("\ncoursegate_outbox_waiting 1\n") != std::string::npos);
     out.decide = nullptr;
-    CHECK(f.wait_until(10s, [&] { return relay.check().ok; }));
-    f.run([&] { return relay.stop(); });
-    f.run([&] { return pool.stop(); });
+    CHECK(fixture.wait_until(10s, [&] { return relay.check().ok; }));
+    fixture.run([&] { return relay.stop(); });
+    fixture.run([&] { return pool.stop(); });
 }
 
 TEST_CASE("two relays with lost confirms, refusals and cut connections lose nothing, double nothing "
@@ -472,65 +476,65 @@ TEST_CASE("two relays with lost confirms, refusals and cut connections lose noth
     INFO("seed " << seed);
     std::cout << "relay property test, seed " << seed << std::endl;
     std::mt19937 random(seed);
-    relay_fixture f;
-    testkit::tcp_proxy between(f.data.url());
-    auto options = f.options;
+    relay_fixture fixture;
+    testkit::tcp_proxy between(fixture.data.url());
+    auto options = fixture.options;
     options.url = base::secret(between.url(options.url.expose()));
-    db::pool first(f.loop.get_executor(), options);
-    db::pool second(f.loop.get_executor(), options);
+    db::pool first(fixture.loop.get_executor(), options);
+    db::pool second(fixture.loop.get_executor(), options);
 
     scripted_publisher out;
     out.takes = 2ms;
     std::map<std::string, int> lost_confirms, sent;
-    out.decide = [&](const events::outgoing& m, int) {
+    out.decide = [&](const events::outgoing& message, int) {
         const auto dice = random() % 100;
         if (dice < 10)
             return events::delivery::refused;
         if (dice < 20)
             return events::delivery::unknown; // never arrived
-        ++sent[m.message_id];
+        ++sent[message.message_id];
         if (dice < 30) {
-            ++lost_confirms[m.message_id]; // arrived, and nobody knows
+            ++lost_confirms[message.message_id]; // arrived, and nobody knows
             return events::delivery::unknown;
         }
         return events::delivery::confirmed;
     };
-    outbox::relay_settings s;
-    s.batch = 40;
-    s.workers = 3;
-    s.poll = 100ms;
-    s.refused_pause = 50ms;
-    s.claim = 3s;
-    outbox::relay a(f.loop.get_executor(), first, out, s);
-    outbox::relay b(f.loop.get_executor(), second, out, s);
-    f.run([&]() -> async::task<void> {
-        co_await a.start();
-        co_await b.start();
+    outbox::relay_settings settings;
+    settings.batch = 40;
+    settings.workers = 3;
+    settings.poll = 100ms;
+    settings.refused_pause = 50ms;
+    settings.claim = 3s;
+    outbox::relay first_relay(fixture.loop.get_executor(), first, out, settings);
+    outbox::relay second_relay(fixture.loop.get_executor(), second, out, settings);
+    fixture.run([&]() -> async::task<void> {
+        co_await first_relay.start();
+        co_await second_relay.start();
     });
 
     std::vector<std::string> ids;
     int cuts = 0;
     int in_doubt = 0;
     for (int round = 0; round < 30; ++round) {
-        const auto more = f.insert_events(100);
+        const auto more = fixture.insert_events(100);
         ids.insert(ids.end(), more.begin(), more.end());
         for (int i = 0; i < 5; ++i) // handed over, unless the commit is in doubt
             try {
-                ids.push_back(f.insert_through_pool(i % 2 == 0 ? first : second));
+                ids.push_back(fixture.insert_through_pool(i % 2 == 0 ? first : second));
             }
             catch (const base::dependency_down&) {
                 ++in_doubt;
             }
-        f.wait_until(std::chrono::milliseconds(random() % 60), [] { return false; });
+        fixture.wait_until(std::chrono::milliseconds(random() % 60), [] { return false; });
         if (random() % 4 == 0) {
             between.reset_connections();
             ++cuts;
         }
     }
-    CHECK(f.wait_until(90s, [&] { return f.outbox_row_count() == 0; }));
-    f.run([&]() -> async::task<void> {
-        co_await a.stop();
-        co_await b.stop();
+    CHECK(fixture.wait_until(90s, [&] { return fixture.outbox_row_count() == 0; }));
+    fixture.run([&]() -> async::task<void> {
+        co_await first_relay.stop();
+        co_await second_relay.stop();
         co_await first.stop();
         co_await second.stop();
     });
@@ -543,7 +547,7 @@ TEST_CASE("two relays with lost confirms, refusals and cut connections lose noth
     }
     CHECK(lost == 0);
     CHECK(in_doubt <= cuts);
-    CHECK(doubled <=
-          static_cast<std::size_t>(cuts * 6 * s.batch)); // workers of both relays at the moment of a cut
-    CHECK(f.outbox_row_count() == 0);
+    CHECK(doubled <= static_cast<std::size_t>(
+                         cuts * 6 * settings.batch)); // workers of both relays at the moment of a cut
+    CHECK(fixture.outbox_row_count() == 0);
 }

@@ -20,9 +20,9 @@ template <auto end>
 struct deleter
 {
     template <class T>
-    void operator()(T* what) const
+    void operator()(T* object) const
     {
-        end(what);
+        end(object);
     }
 };
 using surface_ptr = std::unique_ptr<cairo_surface_t, deleter<cairo_surface_destroy>>;
@@ -32,24 +32,25 @@ template <class T>
 using object_ptr = std::unique_ptr<T, deleter<g_object_unref>>;
 using font_ptr = std::unique_ptr<PangoFontDescription, deleter<pango_font_description_free>>;
 
-cairo_status_t append_bytes(void* to, const unsigned char* bytes, unsigned int count)
+cairo_status_t append_bytes(void* output, const unsigned char* bytes, unsigned int count)
 {
-    static_cast<std::string*>(to)->append(reinterpret_cast<const char*>(bytes), count);
+    static_cast<std::string*>(output)->append(reinterpret_cast<const char*>(bytes), count);
     return CAIRO_STATUS_SUCCESS;
 }
 
 // Pango would draw a box with a number for each character that no font has.
-std::string drop_missing_glyphs(const char* text, PangoContext* context, const PangoFontDescription* wanted)
+std::string drop_missing_glyphs(
+    const char* text, PangoContext* context, const PangoFontDescription* description)
 {
     const object_ptr<PangoFontset> fonts(
-        pango_context_load_fontset(context, wanted, pango_context_get_language(context)));
+        pango_context_load_fontset(context, description, pango_context_get_language(context)));
     std::string out;
-    for (const char* at = text; *at != 0; at = g_utf8_next_char(at)) {
-        const auto code_point = g_utf8_get_char(at);
+    for (const char* cursor = text; *cursor != 0; cursor = g_utf8_next_char(cursor)) {
+        const auto code_point = g_utf8_get_char(cursor);
         const object_ptr<PangoFont> font(pango_fontset_get_font(fonts.get(), code_point));
         const bool needs_no_glyph = g_unichar_isspace(code_point) || pango_is_zero_width(code_point);
         if (needs_no_glyph || (font && pango_font_has_char(font.get(), code_point)))
-            out.append(at, static_cast<std::size_t>(g_utf8_next_char(at) - at));
+            out.append(cursor, static_cast<std::size_t>(g_utf8_next_char(cursor) - cursor));
     }
     return out;
 }
@@ -81,9 +82,9 @@ double colour_channel(colour ink, unsigned shift)
     return ((ink >> shift) & 0xffU) / 255.0;
 }
 
-void set_colour(cairo_t* on, colour ink)
+void set_colour(cairo_t* cairo, colour ink)
 {
-    cairo_set_source_rgb(on, colour_channel(ink, 16), colour_channel(ink, 8), colour_channel(ink, 0));
+    cairo_set_source_rgb(cairo, colour_channel(ink, 16), colour_channel(ink, 8), colour_channel(ink, 0));
 }
 
 // Converts red, green, blue, alpha to Cairo's order of bytes, or back.
@@ -95,10 +96,10 @@ void swap_red_and_blue(unsigned char* pixels, std::size_t bytes)
     }
 }
 
-void clip_to(cairo_t* on, const box& area)
+void clip_to(cairo_t* cairo, const box& area)
 {
-    cairo_rectangle(on, area.x, area.y, area.width, area.height);
-    cairo_clip(on);
+    cairo_rectangle(cairo, area.x, area.y, area.width, area.height);
+    cairo_clip(cairo);
 }
 
 using curve = std::array<point, 4>; // Bézier: start, two handles, end
@@ -129,13 +130,13 @@ bool is_outside(const curve& arc, const box& area, double margin)
            top > area.y + area.height + margin;
 }
 
-pattern_ptr image_pattern_scaled_to_box(const box& into, cairo_surface_t* image, cairo_filter_t filter)
+pattern_ptr image_pattern_scaled_to_box(const box& area, cairo_surface_t* image, cairo_filter_t filter)
 {
     pattern_ptr out(cairo_pattern_create_for_surface(image));
     cairo_matrix_t to_pixels;
-    cairo_matrix_init_scale(&to_pixels, cairo_image_surface_get_width(image) / into.width,
-        cairo_image_surface_get_height(image) / into.height);
-    cairo_matrix_translate(&to_pixels, -into.x, -into.y);
+    cairo_matrix_init_scale(&to_pixels, cairo_image_surface_get_width(image) / area.width,
+        cairo_image_surface_get_height(image) / area.height);
+    cairo_matrix_translate(&to_pixels, -area.x, -area.y);
     cairo_pattern_set_matrix(out.get(), &to_pixels);
     cairo_pattern_set_filter(out.get(), filter);
     return out;
@@ -147,13 +148,13 @@ struct page::drawing
 {
     std::string bytes; // first, because the surface writes until it is destroyed
     surface_ptr surface;
-    cairo_ptr on;
+    cairo_ptr cairo;
     object_ptr<PangoContext> context;
 
     void begin(const std::string& language)
     {
-        on.reset(cairo_create(surface.get()));
-        context.reset(pango_cairo_create_context(on.get()));
+        cairo.reset(cairo_create(surface.get()));
+        context.reset(pango_cairo_create_context(cairo.get()));
         pango_context_set_language(context.get(), pango_language_from_string(language.c_str()));
         pango_context_set_round_glyph_positions(context.get(), FALSE); // paper has no pixels
     }
@@ -161,107 +162,109 @@ struct page::drawing
 
 page::page(double width, double height, const std::string& title, const std::string& language,
     base::time_point made_at)
-    : d_(std::make_unique<drawing>())
+    : drawing_(std::make_unique<drawing>())
 {
-    d_->surface.reset(cairo_pdf_surface_create_for_stream(append_bytes, &d_->bytes, width, height));
+    drawing_->surface.reset(
+        cairo_pdf_surface_create_for_stream(append_bytes, &drawing_->bytes, width, height));
     const std::unique_ptr<char, deleter<g_free>> valid_title(g_utf8_make_valid(title.c_str(), -1));
     const auto exact = base::to_iso8601(made_at);
     const auto date =
         exact.substr(0, exact.find('.')) + "Z"; // Cairo garbles a date with fractions of a second
-    cairo_pdf_surface_set_metadata(d_->surface.get(), CAIRO_PDF_METADATA_TITLE, valid_title.get());
-    cairo_pdf_surface_set_metadata(d_->surface.get(), CAIRO_PDF_METADATA_CREATE_DATE, date.c_str());
-    d_->begin(language);
+    cairo_pdf_surface_set_metadata(drawing_->surface.get(), CAIRO_PDF_METADATA_TITLE, valid_title.get());
+    cairo_pdf_surface_set_metadata(drawing_->surface.get(), CAIRO_PDF_METADATA_CREATE_DATE, date.c_str());
+    drawing_->begin(language);
 }
 
-page::page(int width, int height, const std::string& language) : d_(std::make_unique<drawing>())
+page::page(int width, int height, const std::string& language) : drawing_(std::make_unique<drawing>())
 {
-    d_->bytes.resize(static_cast<std::size_t>(width) * static_cast<std::size_t>(height) * 4);
-    d_->surface.reset(cairo_image_surface_create_for_data(
-        reinterpret_cast<unsigned char*>(d_->bytes.data()), CAIRO_FORMAT_ARGB32, width, height, width * 4));
-    d_->begin(language);
+    drawing_->bytes.resize(static_cast<std::size_t>(width) * static_cast<std::size_t>(height) * 4);
+    drawing_->surface.reset(
+        cairo_image_surface_create_for_data(reinterpret_cast<unsigned char*>(drawing_->bytes.data()),
+            CAIRO_FORMAT_ARGB32, width, height, width * 4));
+    drawing_->begin(language);
 }
 
 page::~page() = default;
 
-double page::draw_text(const box& into, const std::string& text, const text_style& how)
+double page::draw_text(const box& area, const std::string& text, const text_style& style)
 {
-    const object_ptr<PangoLayout> owner(pango_layout_new(d_->context.get()));
+    const object_ptr<PangoLayout> owner(pango_layout_new(drawing_->context.get()));
     auto* layout = owner.get();
-    const font_ptr font(pango_font_description_from_string(how.font));
+    const font_ptr font(pango_font_description_from_string(style.font));
     pango_layout_set_font_description(layout, font.get());
-    pango_layout_set_width(layout, pango_units(into.width));
+    pango_layout_set_width(layout, pango_units(area.width));
     pango_layout_set_wrap(layout, PANGO_WRAP_WORD_CHAR);
     pango_layout_set_auto_dir(layout, FALSE); // a name in Arabic or Hebrew is aligned like any other
-    pango_layout_set_alignment(layout, how.is_centred ? PANGO_ALIGN_CENTER : PANGO_ALIGN_LEFT);
-    if (how.spacing > 0) {
+    pango_layout_set_alignment(layout, style.is_centred ? PANGO_ALIGN_CENTER : PANGO_ALIGN_LEFT);
+    if (style.spacing > 0) {
         const std::unique_ptr<PangoAttrList, deleter<pango_attr_list_unref>> all(pango_attr_list_new());
-        pango_attr_list_insert(all.get(), pango_attr_letter_spacing_new(pango_units(how.spacing)));
+        pango_attr_list_insert(all.get(), pango_attr_letter_spacing_new(pango_units(style.spacing)));
         pango_layout_set_attributes(layout, all.get());
     }
     const std::unique_ptr<char, deleter<g_free>> valid(g_utf8_make_valid(text.c_str(), -1));
-    const bool has_height = into.height > 0;
+    const bool has_height = area.height > 0;
     if (has_height) // Pango gives each paragraph a line, whatever the height
         g_strdelimit(valid.get(), "\r\n", ' ');
     pango_layout_set_text(layout, valid.get(), -1);
     if (pango_layout_get_unknown_glyphs_count(layout) > 0)
         pango_layout_set_text(
-            layout, drop_missing_glyphs(valid.get(), d_->context.get(), font.get()).c_str(), -1);
+            layout, drop_missing_glyphs(valid.get(), drawing_->context.get(), font.get()).c_str(), -1);
 
     if (has_height)
-        shrink_font_to_fit(into.height, layout, font.get());
-    if (has_height ? height_of(layout) > into.height : pango_layout_get_line_count(layout) > how.lines) {
-        pango_layout_set_height(layout, has_height ? pango_units(into.height) : -how.lines);
+        shrink_font_to_fit(area.height, layout, font.get());
+    if (has_height ? height_of(layout) > area.height : pango_layout_get_line_count(layout) > style.lines) {
+        pango_layout_set_height(layout, has_height ? pango_units(area.height) : -style.lines);
         pango_layout_set_ellipsize(layout, PANGO_ELLIPSIZE_END);
     }
-    set_colour(d_->on.get(), how.ink);
-    cairo_move_to(d_->on.get(), into.x, into.y);
-    pango_cairo_show_layout(d_->on.get(), layout);
-    cairo_new_path(d_->on.get());
+    set_colour(drawing_->cairo.get(), style.ink);
+    cairo_move_to(drawing_->cairo.get(), area.x, area.y);
+    pango_cairo_show_layout(drawing_->cairo.get(), layout);
+    cairo_new_path(drawing_->cairo.get());
     return height_of(layout);
 }
 
 void page::fill_box(const box& area, colour ink)
 {
-    set_colour(d_->on.get(), ink);
-    cairo_rectangle(d_->on.get(), area.x, area.y, area.width, area.height);
-    cairo_fill(d_->on.get());
+    set_colour(drawing_->cairo.get(), ink);
+    cairo_rectangle(drawing_->cairo.get(), area.x, area.y, area.width, area.height);
+    cairo_fill(drawing_->cairo.get());
 }
 
-void page::draw_line(const std::vector<point>& through, colour ink, double thickness)
+void page::draw_line(const std::vector<point>& points, colour ink, double thickness)
 {
-    auto* on = d_->on.get();
-    set_colour(on, ink);
-    cairo_set_line_width(on, thickness);
-    for (const auto& p : through)
-        cairo_line_to(on, p.x, p.y);
-    cairo_stroke(on);
+    auto* cairo = drawing_->cairo.get();
+    set_colour(cairo, ink);
+    cairo_set_line_width(cairo, thickness);
+    for (const auto& p : points)
+        cairo_line_to(cairo, p.x, p.y);
+    cairo_stroke(cairo);
 }
 
 void page::draw_ellipses(const std::vector<ellipse>& all, const box& within, colour ink, double thickness)
 {
-    auto* on = d_->on.get();
-    cairo_save(on);
-    clip_to(on, within);
+    auto* cairo = drawing_->cairo.get();
+    cairo_save(cairo);
+    clip_to(cairo, within);
     // The file gets the curves themselves, and the tolerance only speeds up Cairo's estimate of their bounds. From
     // twice the thickness on, Cairo leaves the lines out.
-    cairo_set_tolerance(on, 1.5 * thickness);
+    cairo_set_tolerance(cairo, 1.5 * thickness);
     for (const auto& e : all)
         for (int quarter = 0; quarter < 4; ++quarter) {
             const auto arc = ellipse_quadrant(e, quarter);
-            if (quarter == 0 || !cairo_has_current_point(on))
-                cairo_move_to(on, arc[0].x, arc[0].y);
+            if (quarter == 0 || !cairo_has_current_point(cairo))
+                cairo_move_to(cairo, arc[0].x, arc[0].y);
             if (is_outside(arc, within, thickness))
-                cairo_new_sub_path(on);
+                cairo_new_sub_path(cairo);
             else
-                cairo_curve_to(on, arc[1].x, arc[1].y, arc[2].x, arc[2].y, arc[3].x, arc[3].y);
+                cairo_curve_to(cairo, arc[1].x, arc[1].y, arc[2].x, arc[2].y, arc[3].x, arc[3].y);
         }
-    set_colour(on, ink);
-    cairo_set_line_width(on, thickness);
-    cairo_stroke(on);
-    cairo_restore(on);
+    set_colour(cairo, ink);
+    cairo_set_line_width(cairo, thickness);
+    cairo_stroke(cairo);
+    cairo_restore(cairo);
 }
 
-void page::draw_bit_matrix(const box& into, const std::vector<bool>& is_black, int side)
+void page::draw_bit_matrix(const box& area, const std::vector<bool>& is_black, int side)
 {
     constexpr std::size_t scale = 4; // pixels to a square's side: viewers blur an image of single pixels
     const auto pixels = side * static_cast<int>(scale);
@@ -277,12 +280,13 @@ void page::draw_bit_matrix(const box& into, const std::vector<bool>& is_black, i
             if (is_black[y / scale * count + x])
                 row[x / 2] |= x % 2 == 0 ? 0x0f : 0xf0;
     cairo_surface_mark_dirty(stencil.get());
-    fill_box(into, 0xffffff);
-    set_colour(d_->on.get(), 0x000000);
-    cairo_mask(d_->on.get(), image_pattern_scaled_to_box(into, stencil.get(), CAIRO_FILTER_NEAREST).get());
+    fill_box(area, 0xffffff);
+    set_colour(drawing_->cairo.get(), 0x000000);
+    cairo_mask(
+        drawing_->cairo.get(), image_pattern_scaled_to_box(area, stencil.get(), CAIRO_FILTER_NEAREST).get());
 }
 
-void page::draw_jpeg(const box& into, std::string_view file)
+void page::draw_jpeg(const box& area, std::string_view file)
 {
     // Cairo takes the file in place of the blank pixel, and frees the copy.
     const surface_ptr image(cairo_image_surface_create(CAIRO_FORMAT_RGB24, 1, 1));
@@ -291,28 +295,29 @@ void page::draw_jpeg(const box& into, std::string_view file)
     if (cairo_surface_set_mime_data(image.get(), CAIRO_MIME_TYPE_JPEG, copy, file.size(), g_free, copy) !=
         CAIRO_STATUS_SUCCESS)
         g_free(copy);
-    cairo_set_source(d_->on.get(), image_pattern_scaled_to_box(into, image.get(), CAIRO_FILTER_GOOD).get());
-    cairo_paint(d_->on.get());
+    cairo_set_source(
+        drawing_->cairo.get(), image_pattern_scaled_to_box(area, image.get(), CAIRO_FILTER_GOOD).get());
+    cairo_paint(drawing_->cairo.get());
 }
 
-void page::draw_cover_image(const box& into, const std::vector<std::uint8_t>& rgba, int width)
+void page::draw_cover_image(const box& area, const std::vector<std::uint8_t>& rgba, int width)
 {
     auto pixels = rgba;
     swap_red_and_blue(pixels.data(), pixels.size());
     const auto height = static_cast<int>(pixels.size() / 4) / width;
     const surface_ptr image(
         cairo_image_surface_create_for_data(pixels.data(), CAIRO_FORMAT_RGB24, width, height, width * 4));
-    const auto scale = std::max(into.width / width, into.height / height);
-    const box whole{into.x + (into.width - width * scale) / 2, into.y + (into.height - height * scale) / 2,
-        width * scale, height * scale};
-    const auto pattern = image_pattern_scaled_to_box(whole, image.get(), CAIRO_FILTER_BILINEAR);
+    const auto scale = std::max(area.width / width, area.height / height);
+    const box scaled_box{area.x + (area.width - width * scale) / 2,
+        area.y + (area.height - height * scale) / 2, width * scale, height * scale};
+    const auto pattern = image_pattern_scaled_to_box(scaled_box, image.get(), CAIRO_FILTER_BILINEAR);
     cairo_pattern_set_extend(pattern.get(), CAIRO_EXTEND_PAD);
-    auto* on = d_->on.get();
-    cairo_save(on);
-    clip_to(on, into);
-    cairo_set_source(on, pattern.get());
-    cairo_paint(on);
-    cairo_restore(on);
+    auto* cairo = drawing_->cairo.get();
+    cairo_save(cairo);
+    clip_to(cairo, area);
+    cairo_set_source(cairo, pattern.get());
+    cairo_paint(cairo);
+    cairo_restore(cairo);
 }
 
 void page::draw_gradient(const box& area, colour ink, double top, double bottom)
@@ -322,21 +327,22 @@ void page::draw_gradient(const box& area, colour ink, double top, double bottom)
         ramp.get(), 0, colour_channel(ink, 16), colour_channel(ink, 8), colour_channel(ink, 0), top);
     cairo_pattern_add_color_stop_rgba(
         ramp.get(), 1, colour_channel(ink, 16), colour_channel(ink, 8), colour_channel(ink, 0), bottom);
-    cairo_set_source(d_->on.get(), ramp.get());
-    cairo_rectangle(d_->on.get(), area.x, area.y, area.width, area.height);
-    cairo_fill(d_->on.get());
+    cairo_set_source(drawing_->cairo.get(), ramp.get());
+    cairo_rectangle(drawing_->cairo.get(), area.x, area.y, area.width, area.height);
+    cairo_fill(drawing_->cairo.get());
 }
 
 std::string page::finish()
 {
-    cairo_show_page(d_->on.get());
-    cairo_surface_finish(d_->surface.get());
-    for (const auto status : {cairo_status(d_->on.get()), cairo_surface_status(d_->surface.get())})
+    cairo_show_page(drawing_->cairo.get());
+    cairo_surface_finish(drawing_->surface.get());
+    for (const auto status :
+        {cairo_status(drawing_->cairo.get()), cairo_surface_status(drawing_->surface.get())})
         if (status != CAIRO_STATUS_SUCCESS)
             throw std::runtime_error(cairo_status_to_string(status));
-    if (cairo_surface_get_type(d_->surface.get()) == CAIRO_SURFACE_TYPE_IMAGE)
-        swap_red_and_blue(reinterpret_cast<unsigned char*>(d_->bytes.data()), d_->bytes.size());
-    return std::move(d_->bytes);
+    if (cairo_surface_get_type(drawing_->surface.get()) == CAIRO_SURFACE_TYPE_IMAGE)
+        swap_red_and_blue(reinterpret_cast<unsigned char*>(drawing_->bytes.data()), drawing_->bytes.size());
+    return std::move(drawing_->bytes);
 }
 
 } // namespace coursegate::pdf

@@ -10,11 +10,11 @@ namespace {
 
 std::string render_pdf_with_name(const std::string& name)
 {
-    pdf::sheet s;
-    s.heading = "Receipt";
-    s.rows = {{"Buyer", name}};
-    s.language = "en";
-    return pdf::render(s);
+    pdf::sheet sheet;
+    sheet.heading = "Receipt";
+    sheet.rows = {{"Buyer", name}};
+    sheet.language = "en";
+    return pdf::render(sheet);
 }
 
 } // namespace

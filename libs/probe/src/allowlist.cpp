@@ -9,7 +9,7 @@ namespace coursegate::probe {
 namespace {
 
 // `list` has a space before and after each word.
-bool is_among(std::string_view list, std::string_view word)
+bool list_contains(std::string_view list, std::string_view word)
 {
     return word.find(' ') == word.npos && list.find(" " + base::to_lower(word) + " ") != list.npos;
 }
@@ -18,7 +18,7 @@ bool is_among(std::string_view list, std::string_view word)
 
 bool is_known_word(std::string_view word)
 {
-    return is_among(
+    return list_contains(
         " a access access_expire access_restricted account action activation adaptive addbuyer added addmedia "
         "address allowed already an and another api apikey application are attempts authentication available bad be "
         "blocked buyer buyers by can cannot code config course course-grades courses create created "
@@ -61,17 +61,17 @@ bool is_known_value(std::string_view field, std::string_view value)
         {"version", " 1.0 1.1 1.2 "},
     };
     const auto values = known.find(base::to_lower(field));
-    return values != known.end() && is_among(values->second, value);
+    return values != known.end() && list_contains(values->second, value);
 }
 
 bool is_secret_field(std::string_view field)
 {
-    return is_among(" requesturi downloadlink lti_secret_key reply dataset feedback ", field);
+    return list_contains(" requesturi downloadlink lti_secret_key reply dataset feedback ", field);
 }
 
 bool is_message_field(std::string_view field)
 {
-    return is_among(" message detail error error_description ", field);
+    return list_contains(" message detail error error_description ", field);
 }
 
 } // namespace coursegate::probe

@@ -53,10 +53,10 @@ private:
     async::task<std::optional<std::int64_t>> activations_left(const buyer& student);
     async::task<void> check_site();
 
-    session& s_;
+    session& session_;
     const base::secret& key_;
     boomstream::boomstream_client client_;
-    std::string a_, b_; // the codes of the two subscriptions
+    std::string first_subscription_, second_subscription_; // the codes of the two subscriptions
     bool needs_clean_up_ = false;
     bool trusts_config_ = true; // /config tells a right code from a wrong one
 };

@@ -28,9 +28,9 @@ boomstream_checks::buyer boomstream_checks::new_buyer(
 {
     return {.api_key = key_,
         .subscription = subscription,
-        .media = s_.given.videos[video],
+        .media = session_.configuration.videos[video],
         .email = "probe-" + base::to_hex(base::random_bytes(4)) + "@" +
-                 boomstream::placeholder_email_domain(s_.given.site_url),
+                 boomstream::placeholder_email_domain(session_.configuration.site_url),
         .hash = base::secret(base::random_digits(9)),
         .ends_at = boomstream::no_expiry_date()};
 }
@@ -40,7 +40,7 @@ async::task<std::optional<boomstream_checks::buyers>> boomstream_checks::list_bu
     const buyer& student)
 {
     auto listed = co_await client_.list_buyers(key_, student.subscription);
-    if (!s_.succeeded("B4", listed))
+    if (!session_.succeeded("B4", listed))
         co_return std::nullopt;
     std::erase_if(*listed, [&](const auto& entry) { return entry.hash != student.hash; });
     co_return std::move(*listed);
@@ -50,23 +50,23 @@ async::task<std::optional<boomstream_checks::buyers>> boomstream_checks::list_bu
 async::task<bool> boomstream_checks::add_buyer(std::string_view id, const buyer& student)
 {
     const auto added = co_await client_.grant(student);
-    if (!s_.succeeded(id, added))
+    if (!session_.succeeded(id, added))
         co_return false;
     if (added->activations_left == 0) {
         auto with_devices = student;
         with_devices.activations = 20;
-        s_.succeeded("B13", co_await client_.extend(with_devices));
+        session_.succeeded("B13", co_await client_.extend(with_devices));
     }
     co_return true;
 }
 
 async::task<void> boomstream_checks::check_buyers()
 {
-    const auto student = new_buyer(a_, 0);
+    const auto student = new_buyer(first_subscription_, 0);
     if (!co_await add_buyer("B3", student))
         co_return;
-    s_.record_verdict("B3", verdict::holds);
-    co_await check_lists(a_);
+    session_.record_verdict("B3", verdict::holds);
+    co_await check_lists(first_subscription_);
     co_await check_code_required(student);
     co_await check_idempotency(student);
     co_await check_devices(student);
@@ -78,32 +78,32 @@ async::task<void> boomstream_checks::check_buyers()
 
 async::task<void> boomstream_checks::check_idempotency(const buyer& student)
 {
-    const auto before = co_await client_.list_buyers(key_, a_);
+    const auto before = co_await client_.list_buyers(key_, first_subscription_);
     const bool is_listed =
-        s_.succeeded("B4", before) &&
-        s_.record_expectation("B4", !before->empty() && before->front().email == student.email,
+        session_.succeeded("B4", before) &&
+        session_.record_expectation("B4", !before->empty() && before->front().email == student.email,
             "A new buyer is missing from the list.");
     if (is_listed)
-        s_.record_expectation("B3",
+        session_.record_expectation("B3",
             before->front().hash == student.hash && has_expiry(before->front(), student.ends_at),
             "The buyer is listed with a different code or expiry date.");
     if (!co_await add_buyer("B6", student) || !is_listed)
         co_return;
-    const auto after = co_await client_.list_buyers(key_, a_);
-    if (s_.succeeded("B4", after))
-        s_.record_expectation(
+    const auto after = co_await client_.list_buyers(key_, first_subscription_);
+    if (session_.succeeded("B4", after))
+        session_.record_expectation(
             "B6", after->size() == before->size(), "The repeated call changed the number of buyers.");
 }
 
 async::task<void> boomstream_checks::check_devices(buyer student)
 {
     co_await check_repeat_keeps_devices(student);
-    s_.succeeded("B13", co_await client_.fetch_activations(student));
+    session_.succeeded("B13", co_await client_.fetch_activations(student));
     student.activations = visitors_devices;
-    if (!s_.succeeded("B13", co_await client_.extend(student)))
+    if (!session_.succeeded("B13", co_await client_.extend(student)))
         co_return;
     if (const auto entries = co_await list_buyer_entries(student); entries && !entries->empty())
-        s_.record_expectation("B13", entries->front().activations_left == student.activations,
+        session_.record_expectation("B13", entries->front().activations_left == student.activations,
             "The Recovery field differs from the value sent.");
 }
 
@@ -111,10 +111,10 @@ async::task<void> boomstream_checks::check_expiry(buyer student)
 {
     for (const bool is_open : {false, true}) {
         student.ends_at = is_open ? boomstream::no_expiry_date() : base::now() - std::chrono::days(3);
-        if (!s_.succeeded("B6", co_await client_.extend(student)))
+        if (!session_.succeeded("B6", co_await client_.extend(student)))
             co_return;
         if (const auto entries = co_await list_buyer_entries(student); entries && !entries->empty())
-            s_.record_expectation("B6", has_expiry(entries->front(), student.ends_at),
+            session_.record_expectation("B6", has_expiry(entries->front(), student.ends_at),
                 "The listed expiry date differs from the one sent.");
         co_await expect_playback("B6", student, is_open,
             is_open ? "The video stays locked after access was extended."
@@ -124,47 +124,48 @@ async::task<void> boomstream_checks::check_expiry(buyer student)
 
 async::task<void> boomstream_checks::check_deletion(const buyer& student)
 {
-    if (!s_.succeeded("B7", co_await client_.revoke(key_, student.subscription, student.hash)))
+    if (!session_.succeeded("B7", co_await client_.revoke(key_, student.subscription, student.hash)))
         co_return;
     if (const auto entries = co_await list_buyer_entries(student); entries && !entries->empty())
-        s_.record_verdict("B7", verdict::fails, "A deleted buyer is still listed.");
+        session_.record_verdict("B7", verdict::fails, "A deleted buyer is still listed.");
     co_await expect_playback("B7", student, false, "The code of a deleted buyer still works.");
-    s_.succeeded("B7", co_await client_.revoke(key_, student.subscription, student.hash));
+    session_.succeeded("B7", co_await client_.revoke(key_, student.subscription, student.hash));
 }
 
 async::task<void> boomstream_checks::check_code_per_video()
 {
-    const auto first = new_buyer(b_, 0);
+    const auto first = new_buyer(second_subscription_, 0);
     if (!co_await add_buyer("B3", first))
         co_return;
-    auto trespasser = first;
-    trespasser.media = s_.given.videos[1];
+    auto unauthorized = first;
+    unauthorized.media = session_.configuration.videos[1];
     co_await expect_playback(
         "B11", first, true, "A code does not unlock a video that is also in another subscription.");
-    co_await expect_playback("B11", trespasser, false, "A code unlocks another video in the subscription.");
+    co_await expect_playback("B11", unauthorized, false, "A code unlocks another video in the subscription.");
 
-    auto second = new_buyer(b_, 1);
+    auto second = new_buyer(second_subscription_, 1);
     second.email = first.email;
     if (!co_await add_buyer("B10", second))
         co_return;
     if (const auto entries = co_await list_buyer_entries(first))
-        s_.record_expectation("B10", !entries->empty(), "The second code replaced the first.");
+        session_.record_expectation("B10", !entries->empty(), "The second code replaced the first.");
     co_await expect_playback("B10", second, true, "The second code for an email address does not work.");
 }
 
 async::task<void> boomstream_checks::check_shared_code()
 {
-    const auto in_a = new_buyer(a_, 0);
-    auto in_b = in_a;
-    in_b.subscription = b_;
-    in_b.media = s_.given.videos[1];
-    if (!co_await add_buyer("B3", in_a))
+    const auto in_first_subscription = new_buyer(first_subscription_, 0);
+    auto in_second_subscription = in_first_subscription;
+    in_second_subscription.subscription = second_subscription_;
+    in_second_subscription.media = session_.configuration.videos[1];
+    if (!co_await add_buyer("B3", in_first_subscription))
         co_return;
-    if (!co_await add_buyer("B2", in_b))
+    if (!co_await add_buyer("B2", in_second_subscription))
         co_return;
-    if (const auto entries = co_await list_buyer_entries(in_a); entries && entries->empty())
-        s_.record_verdict("B2", verdict::fails, "The code was removed from its first subscription.");
-    co_await expect_playback("B2", in_b, true, "The code does not work in its second subscription.");
+    if (const auto entries = co_await list_buyer_entries(in_first_subscription); entries && entries->empty())
+        session_.record_verdict("B2", verdict::fails, "The code was removed from its first subscription.");
+    co_await expect_playback(
+        "B2", in_second_subscription, true, "The code does not work in its second subscription.");
 }
 
 // A stalled player repeats addbuyer. If that refilled the devices, one code could be shared without limit.
@@ -177,8 +178,8 @@ async::task<void> boomstream_checks::check_repeat_keeps_devices(buyer student)
     if (co_await activations_left(student) != few_devices)
         co_return; // B4 or B13 says why
     student.activations.reset();
-    if (s_.succeeded("B16", co_await client_.grant(student)))
-        s_.record_expectation("B16", co_await activations_left(student) <= few_devices,
+    if (session_.succeeded("B16", co_await client_.grant(student)))
+        session_.record_expectation("B16", co_await activations_left(student) <= few_devices,
             "Recovery rose after the repeated call.");
 }
 

@@ -34,11 +34,12 @@ problem_severity severity_of(credential_problem problem)
     return problem_severity::invalid;
 }
 
-bool may_be_saved(const std::vector<credential_problem>& problems, bool sure)
+bool may_be_saved(const std::vector<credential_problem>& problems, bool is_confirmed)
 {
     return std::all_of(problems.begin(), problems.end(), [&](credential_problem problem) {
         const auto weight = severity_of(problem);
-        return weight == problem_severity::warning || (weight == problem_severity::unverified && sure);
+        return weight == problem_severity::warning ||
+               (weight == problem_severity::unverified && is_confirmed);
     });
 }
 

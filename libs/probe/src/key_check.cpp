@@ -105,9 +105,9 @@ async::task<boomstream_key_check> check_boomstream_key(
     boomstream_key_check out;
     const auto all = co_await client.list_subscriptions(api_key);
     if (all.has_value()) {
-        for (const auto& one : *all)
-            if (one.code == subscription)
-                out.subscription_type = one.type;
+        for (const auto& entry : *all)
+            if (entry.code == subscription)
+                out.subscription_type = entry.type;
     }
     else if (!subscription &&
              !all.error().needs_person) // a project with nothing to list still has a valid key

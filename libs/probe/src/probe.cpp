@@ -25,7 +25,7 @@ async::task<result> run(settings options)
 {
     const auto ex = co_await async::this_executor();
     session current{ex, std::move(options)};
-    if (!current.given.ask)
+    if (!current.configuration.ask)
         current.skip_assumptions({"S2", "S6", "S7", "S8", "S13", "B9"},
             "Requires a manual test: run coursegate-ctl probe --person.");
 
@@ -40,13 +40,13 @@ async::task<result> run(settings options)
     co_return current.finish();
 }
 
-std::string with_player_status(const std::string& report, std::string_view player_status, bool is_heard)
+std::string with_player_status(const std::string& report, std::string_view player_status, bool is_audible)
 {
     auto out = nlohmann::ordered_json::parse(report);
     out["player_status"] = out["playback_heard"] = nullptr;
     if (!player_status.empty()) {
         out["player_status"] = player_status;
-        out["playback_heard"] = is_heard;
+        out["playback_heard"] = is_audible;
     }
     return out.dump(2) + "\n";
 }

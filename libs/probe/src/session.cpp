@@ -13,13 +13,13 @@
 namespace coursegate::probe {
 
 session::session(async::executor ex, settings options)
-    : given(std::move(options)), web(std::move(ex), with_call_recording(given.web))
+    : configuration(std::move(options)), web(std::move(ex), with_call_recording(configuration.web))
 {
-    for (const auto& value :
-        {given.client_id, given.client_secret.expose(), given.api_key.expose(), given.subscription,
-            given.student_email, given.sign_in_client_id, given.sign_in_client_secret.expose()})
+    for (const auto& value : {configuration.client_id, configuration.client_secret.expose(),
+             configuration.api_key.expose(), configuration.subscription, configuration.student_email,
+             configuration.sign_in_client_id, configuration.sign_in_client_secret.expose()})
         redactor_.mark_private(value);
-    for (const auto& video : given.videos)
+    for (const auto& video : configuration.videos)
         redactor_.mark_private(video);
 }
 
@@ -125,14 +125,14 @@ void session::record_interruption(char service, const interruption& why)
 
 void session::stop_if_cancelled() const
 {
-    if (given.is_cancelled())
+    if (configuration.is_cancelled())
         throw interruption("The run was cancelled.");
 }
 
 std::string session::ask_user(const std::string& question) const
 {
     stop_if_cancelled();
-    const auto reply = given.ask(question);
+    const auto reply = configuration.ask(question);
     stop_if_cancelled();
     return std::string(base::trimmed(reply));
 }

@@ -31,7 +31,7 @@ public:
     session(async::executor ex, settings options);
     session(const session&) = delete; // `web` calls back into this object
 
-    const settings given;
+    const settings configuration;
     http::client web;
 
     void record_verdict(

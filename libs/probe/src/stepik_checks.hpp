@@ -55,7 +55,7 @@ private:
     async::task<void> check_submissions(std::int64_t task, std::chrono::steady_clock::time_point solved_at);
     async::task<std::optional<bool>> is_submission_listed(std::int64_t task);
 
-    session& s_;
+    session& session_;
     local_budget budget_;
     stepik::stepik_client client_;
     stepik::application app_;

@@ -22,11 +22,11 @@ int report_fatal(const std::exception& error)
 
 namespace {
 
-void print_help(const std::string& service, const std::string& about, const environment& env)
+void print_help(const std::string& service, const std::string& description, const environment& env)
 {
     fmt::print(
         "{} - {}\n\nUsage: {} [--check | --help | --version]\n\nSettings, read from the environment:\n",
-        service, about, service);
+        service, description, service);
     std::size_t widest = 0;
     for (const auto& s : env.declared_settings())
         widest = std::max(widest, s.name.size());
@@ -44,7 +44,7 @@ void print_help(const std::string& service, const std::string& about, const envi
 
 } // namespace
 
-void configure(int argc, char** argv, const std::string& service, const std::string& about,
+void configure(int argc, char** argv, const std::string& service, const std::string& description,
     const std::function<void(environment&)>& read)
 {
     if (argc <= 1) {
@@ -62,7 +62,7 @@ void configure(int argc, char** argv, const std::string& service, const std::str
         catch (const std::exception&) {
             // Missing settings don't matter here: --help only lists the settings that were asked for.
         }
-        print_help(service, about, env);
+        print_help(service, description, env);
         std::exit(0);
     }
     if (argc == 2 && argument == "--check") {

@@ -49,7 +49,7 @@ struct timer
     std::string name;
     std::function<async::task<void>()> tick;
     async::signal wake;
-    steady_clock::time_point last_good;
+    steady_clock::time_point last_success_at;
     std::string last_error;
 };
 
@@ -244,7 +244,8 @@ struct daemon::impl
 
     void start_timer(timer& periodic)
     {
-        periodic.last_good = steady_clock::now(); // the limit counts from the start until the first good tick
+        periodic.last_success_at =
+            steady_clock::now(); // the limit counts from the start until the first good tick
         timers_running.spawn("timer " + periodic.name, [this, &periodic] { return run_timer(periodic); });
     }
 
@@ -252,7 +253,7 @@ struct daemon::impl
     {
         auto& seconds = metrics::get_histogram(
             "coursegate_tick_seconds", "Duration of timer ticks", {{"timer", periodic.name}});
-        auto& good = metrics::get_counter("coursegate_ticks_total", "Number of timer ticks",
+        auto& succeeded = metrics::get_counter("coursegate_ticks_total", "Number of timer ticks",
             {{"timer", periodic.name}, {"outcome", "good"}});
         auto& failed = metrics::get_counter("coursegate_ticks_total", "Number of timer ticks",
             {{"timer", periodic.name}, {"outcome", "failed"}});
@@ -261,17 +262,17 @@ struct daemon::impl
             try {
                 const metrics::stopwatch measured{seconds};
                 co_await periodic.tick();
-                periodic.last_good = steady_clock::now();
+                periodic.last_success_at = steady_clock::now();
                 periodic.last_error.clear();
-                good.increment();
+                succeeded.increment();
             }
             catch (const std::exception& error) {
                 if (stopping && async::is_cancellation(error))
                     co_return;
                 periodic.last_error = error.what();
                 failed.increment();
-                const bool ours_is_down = dynamic_cast<const base::dependency_down*>(&error) != nullptr;
-                log::write(ours_is_down ? log::level::warning : log::level::error, "timer tick failed",
+                const bool is_dependency_down = dynamic_cast<const base::dependency_down*>(&error) != nullptr;
+                log::write(is_dependency_down ? log::level::warning : log::level::error, "timer tick failed",
                     {{"timer", periodic.name}, {"error", periodic.last_error}});
             }
             // The interval counts from start to start; a tick that took longer than its interval still leaves
@@ -315,7 +316,7 @@ struct daemon::impl
             return out;
         const auto now = steady_clock::now();
         for (const auto& periodic : timers) {
-            const auto age = now - periodic->last_good;
+            const auto age = now - periodic->last_success_at;
             const auto limit = 3 * periodic->interval + configuration.tick_grace;
             if (age <= limit)
                 continue;
@@ -353,17 +354,17 @@ struct daemon::impl
                     {{"ms", milliseconds_since_process_start()}, {"instance", configuration.instance}});
                 ever_ready = true;
             }
-            const auto now_against = join_reasons(reasons);
-            if (!ready && (was_ready || (ever_ready && now_against != last)))
-                log::warning("not ready", {{"reason", now_against}});
+            const auto current_reasons = join_reasons(reasons);
+            if (!ready && (was_ready || (ever_ready && current_reasons != last)))
+                log::warning("not ready", {{"reason", current_reasons}});
             was_ready = ready;
-            last = now_against;
+            last = current_reasons;
             if (ever_ready)
                 co_await async::sleep_for(std::chrono::seconds(5));
             else if (steady_clock::now() - began < std::chrono::seconds(5))
                 co_await async::sleep_for(milliseconds(20));
             else {
-                log::warning("not ready yet", {{"reason", now_against}});
+                log::warning("not ready yet", {{"reason", current_reasons}});
                 co_await async::sleep_for(std::chrono::seconds(5));
             }
         }
@@ -400,16 +401,16 @@ struct daemon::impl
                  std::string_view word = request.body;
                  while (!word.empty() && (word.back() == '\n' || word.back() == '\r' || word.back() == ' '))
                      word.remove_suffix(1);
-                 log::level wanted{};
-                 if (!log::parse_level(word, wanted))
+                 log::level new_level{};
+                 if (!log::parse_level(word, new_level))
                      co_return http::response::error(
                          400, "bad_level", "the body must be " + list_log_levels(), "body");
                  const auto before = log::current_level();
-                 log::set_level(std::min(before, wanted));
-                 log::info(
-                     "log level changed", {{"from", log::to_string(before)}, {"to", log::to_string(wanted)}});
-                 log::set_level(wanted);
-                 co_return http::response::text(200, std::string(log::to_string(wanted)) + "\n");
+                 log::set_level(std::min(before, new_level));
+                 log::info("log level changed",
+                     {{"from", log::to_string(before)}, {"to", log::to_string(new_level)}});
+                 log::set_level(new_level);
+                 co_return http::response::text(200, std::string(log::to_string(new_level)) + "\n");
              }});
         return out;
     }

@@ -24,12 +24,12 @@ bool is_sender_address(const std::string& from)
 } // namespace
 
 std::optional<mail::settings> read_mail_settings(
-    environment& env, const std::string& site, const std::string& what_for)
+    environment& env, const std::string& site, const std::string& purpose)
 {
     mail::settings out;
     out.site_url = site;
     out.url = env.secret("SMTP_URL",
-        "SMTP server for " + what_for + ": smtps://user:password@host, or smtp://host:587; empty: none",
+        "SMTP server for " + purpose + ": smtps://user:password@host, or smtp://host:587; empty: none",
         false);
     out.from = env.text("MAIL_FROM", "sender address for outgoing email", "");
     out.ca_file = env.text("SMTP_CA_FILE", "CA certificates to trust instead of the system defaults", "");

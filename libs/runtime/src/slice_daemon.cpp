@@ -75,10 +75,10 @@ public:
         if (!missing.empty())
             throw base::dependency_down(
                 "the database is not migrated to " + missing + ": run coursegate-ctl upgrade");
-        for (const auto& one : slices::all_modules())
+        for (const auto& module_name : slices::all_modules())
             metrics::get_gauge("coursegate_module_enabled", "1 if the daemon was started with this module",
-                {{"module", one}})
-                .set(installed.contains(one) ? 1 : 0);
+                {{"module", module_name}})
+                .set(installed.contains(module_name) ? 1 : 0);
         db_.reset();
     }
     async::task<void> stop() override
@@ -129,9 +129,9 @@ struct slice_daemon::parts
     async::task<void> record_handled(std::vector<handled_message> all)
     {
         std::vector<std::string> queues, ids;
-        for (auto& one : all) {
-            queues.push_back(std::move(one.queue));
-            ids.push_back(std::move(one.message_id));
+        for (auto& handled : all) {
+            queues.push_back(std::move(handled.queue));
+            ids.push_back(std::move(handled.message_id));
         }
         co_await database.transact([&](db::transaction& tx) { outbox::mark_handled(tx, queues, ids); });
     }
@@ -150,11 +150,11 @@ struct slice_daemon::parts
     std::optional<amqp::consumer> consumer;
 };
 
-slice_daemon::slice_daemon(int argc, char** argv, const std::string& service, const std::string& about,
+slice_daemon::slice_daemon(int argc, char** argv, const std::string& service, const std::string& description,
     const std::function<void(environment&)>& read)
     : slice_daemon([&] {
           slice_settings out;
-          configure(argc, argv, service, about, [&](environment& env) {
+          configure(argc, argv, service, description, [&](environment& env) {
               read_modules(env);
               if (!slices::is_enabled(service))
                   env.add_error(
@@ -217,8 +217,8 @@ int slice_daemon::run(const components& work, const components& listeners)
     // letter that it was handled. The queue's name stands for all its handlers. After a crash following this record,
     // the message is redelivered and is already done.
     const auto note = [&owned](std::string queue, std::string message_id) -> async::task<void> {
-        handled_message one{std::move(queue), std::move(message_id)};
-        co_await owned.handled_batcher.add(std::move(one));
+        handled_message handled{std::move(queue), std::move(message_id)};
+        co_await owned.handled_batcher.add(std::move(handled));
     };
     if (!owned.subscriptions.queues().empty())
         all.push_back(owned.consumer.emplace(executor(), owned.configuration.broker, owned.topology,

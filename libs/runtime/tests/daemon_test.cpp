@@ -33,20 +33,20 @@ namespace {
 class journal
 {
 public:
-    void add(std::string what)
+    void add(std::string entry)
     {
         const std::lock_guard held{lock_};
-        all_.push_back(std::move(what));
+        all_.push_back(std::move(entry));
     }
     std::vector<std::string> all() const
     {
         const std::lock_guard held{lock_};
         return all_;
     }
-    std::size_t count(const std::string& what) const
+    std::size_t count(const std::string& entry) const
     {
         const auto copy = all();
-        return static_cast<std::size_t>(std::count(copy.begin(), copy.end(), what));
+        return static_cast<std::size_t>(std::count(copy.begin(), copy.end(), entry));
     }
 
 private:
@@ -57,7 +57,7 @@ private:
 class fake_component final : public async::component
 {
 public:
-    fake_component(std::string name, journal& j) : name_(std::move(name)), journal_(j) {}
+    fake_component(std::string name, journal& journal) : name_(std::move(name)), journal_(journal) {}
 
     std::string_view name() const override { return name_; }
     async::task<void> start() override
@@ -78,10 +78,10 @@ public:
     }
     async::health check() const override
     {
-        async::health h;
-        h.ok = ok;
-        h.detail = ok ? "" : "the other side is gone";
-        return h;
+        async::health health;
+        health.ok = ok;
+        health.detail = ok ? "" : "the other side is gone";
+        return health;
     }
 
     std::chrono::microseconds start_takes{1ms};
@@ -97,21 +97,23 @@ private:
 
 runtime::settings quick_settings()
 {
-    runtime::settings s;
-    s.service = "test-daemon";
-    s.admin_host = "127.0.0.1";
-    s.log_level = "info";
-    s.instance = "here:1:1";
-    s.tick_grace = 60ms;
-    s.stop_limit = 5s;
-    return s;
+    runtime::settings settings;
+    settings.service = "test-daemon";
+    settings.admin_host = "127.0.0.1";
+    settings.log_level = "info";
+    settings.instance = "here:1:1";
+    settings.tick_grace = 60ms;
+    settings.stop_limit = 5s;
+    return settings;
 }
 
 // run() on a thread of its own, as main would; stopped and joined at the end of the test.
 class running_daemon
 {
 public:
-    explicit running_daemon(runtime::daemon& d) : daemon_(d), thread_([this] { code_ = daemon_.run(); }) {}
+    explicit running_daemon(runtime::daemon& daemon)
+        : daemon_(daemon), thread_([this] { code_ = daemon_.run(); })
+    {}
     ~running_daemon() { stop(); }
     running_daemon(const running_daemon&) = delete;
     int stop()
@@ -147,14 +149,14 @@ admin_response call_admin_port(
     http::client client{loop.get_executor()};
     admin_response out;
     testkit::run(loop, [&]() -> async::task<void> {
-        http::client_request r;
-        r.method = method;
-        r.url = "http://127.0.0.1:" + std::to_string(port) + path;
-        r.body = body;
-        const auto got = co_await client.send(std::move(r));
-        if (got.has_value()) {
-            out.status = got->status;
-            out.body = got->body;
+        http::client_request request;
+        request.method = method;
+        request.url = "http://127.0.0.1:" + std::to_string(port) + path;
+        request.body = body;
+        const auto received = co_await client.send(std::move(request));
+        if (received.has_value()) {
+            out.status = received->status;
+            out.body = received->body;
         }
     });
     return out;
@@ -172,39 +174,39 @@ std::optional<nlohmann::json> line_with_message(const testkit::captured_log& log
 
 TEST_CASE("components start in order, timers last, and stop in reverse")
 {
-    journal j;
+    journal journal;
     runtime::daemon daemon{quick_settings()};
-    fake_component a{"a", j};
-    fake_component b{"b", j};
-    fake_component c{"c", j};
+    fake_component first{"a", journal};
+    fake_component second{"b", journal};
+    fake_component third{"c", journal};
     daemon.run_periodically(1h, "timer", [&]() -> async::task<void> {
-        j.add("tick");
+        journal.add("tick");
         co_return;
     });
     daemon.background().spawn("background", [&]() -> async::task<void> {
-        const std::shared_ptr<void> on_exit(nullptr, [&](void*) { j.add("background ended"); });
+        const std::shared_ptr<void> on_exit(nullptr, [&](void*) { journal.add("background ended"); });
         co_await async::sleep_for(1h);
     });
-    daemon.start_in_order({a, b, c});
-    running_daemon r{daemon};
-    REQUIRE(testkit::eventually(20s, [&] { return j.count("tick") == 1; }));
-    CHECK(r.stop() == 0);
-    CHECK(j.all() == std::vector<std::string>{"start a", "started a", "start b", "started b", "start c",
-                         "started c", "tick", "background ended", "stop c", "stopped c", "stop b",
-                         "stopped b", "stop a", "stopped a"});
+    daemon.start_in_order({first, second, third});
+    running_daemon running{daemon};
+    REQUIRE(testkit::eventually(20s, [&] { return journal.count("tick") == 1; }));
+    CHECK(running.stop() == 0);
+    CHECK(journal.all() == std::vector<std::string>{"start a", "started a", "start b", "started b", "start c",
+                               "started c", "tick", "background ended", "stop c", "stopped c", "stop b",
+                               "stopped b", "stop a", "stopped a"});
 }
 
 TEST_CASE("a component that can't start ends the start with one message, and what was started is stopped")
 {
-    journal j;
+    journal journal;
     runtime::daemon daemon{quick_settings()};
-    fake_component a{"a", j};
-    fake_component b{"b", j};
-    fake_component c{"c", j};
-    b.start_fails = "connection refused";
-    CHECK_THROWS_WITH(daemon.start_in_order({a, b, c}), "b failed to start: connection refused");
-    CHECK(j.all() == std::vector<std::string>{
-                         "start a", "started a", "start b", "stop b", "stopped b", "stop a", "stopped a"});
+    fake_component first{"a", journal};
+    fake_component second{"b", journal};
+    fake_component c{"c", journal};
+    second.start_fails = "connection refused";
+    CHECK_THROWS_WITH(daemon.start_in_order({first, second, c}), "b failed to start: connection refused");
+    CHECK(journal.all() == std::vector<std::string>{"start a", "started a", "start b", "stop b", "stopped b",
+                               "stop a", "stopped a"});
 }
 
 TEST_CASE("an admin port that is in use is reported")
@@ -217,26 +219,26 @@ TEST_CASE("an admin port that is in use is reported")
     CHECK_THROWS_WITH(second.start_in_order({}),
         Contains(std::to_string(same.admin_port) + " (HOST, ADMIN_PORT): Address already in use"));
     CHECK_THROWS_AS(runtime::daemon{same}.start_in_order({}), base::bad_configuration);
-    running_daemon r{first};
-    CHECK(r.stop() == 0);
+    running_daemon running{first};
+    CHECK(running.stop() == 0);
 }
 
 TEST_CASE("ready turns 503 with the reason while a component is not ok")
 {
-    journal j;
+    journal journal;
     runtime::daemon daemon{quick_settings()};
-    fake_component a{"broker", j};
-    daemon.start_in_order({a});
-    running_daemon r{daemon};
+    fake_component component{"broker", journal};
+    daemon.start_in_order({component});
+    running_daemon running{daemon};
     const int port = daemon.admin_port();
     CHECK(call_admin_port(port, "GET", "/live").status == 200);
     CHECK(call_admin_port(port, "GET", "/ready").status == 200);
-    a.ok = false;
+    component.ok = false;
     const auto not_ready = call_admin_port(port, "GET", "/ready");
     CHECK(not_ready.status == 503);
     CHECK(not_ready.body == "broker: the other side is gone\n");
     CHECK(call_admin_port(port, "GET", "/live").status == 200);
-    a.ok = true;
+    component.ok = true;
     CHECK(call_admin_port(port, "GET", "/ready").status == 200);
     CHECK(call_admin_port(port, "GET", "/nothing").status == 404);
 }
@@ -253,7 +255,7 @@ TEST_CASE("ready turns 503 while a timer's last good tick is too old, naming it 
         co_return;
     });
     daemon.start_in_order({});
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     const int port = daemon.admin_port();
     REQUIRE(testkit::eventually(20s, [&] { return ticks > 3; }));
     CHECK(testkit::eventually(20s, [&] { return call_admin_port(port, "GET", "/ready").status == 200; }));
@@ -275,7 +277,7 @@ TEST_CASE("ready turns 503 while a tick hangs")
     daemon.start_in_order({});
     auto* const settings = &daemon.configuration();
     CHECK(settings->service == "test-daemon");
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     admin_response last;
     CHECK(testkit::eventually(
         10s, [&] { return (last = call_admin_port(daemon.admin_port(), "GET", "/ready")).status == 503; }));
@@ -293,31 +295,32 @@ TEST_CASE("a tick that hangs is cancelled when the daemon stops")
         co_await async::sleep_for(1h);
     });
     daemon.start_in_order({});
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     REQUIRE(testkit::eventually(20s, [&] { return began.load(); }));
-    CHECK(r.stop() == 0);
+    CHECK(running.stop() == 0);
 }
 
 TEST_CASE("a tick in the middle of its work may finish when the daemon stops, before components do")
 {
-    journal j;
+    journal journal;
     runtime::daemon daemon{quick_settings()};
-    fake_component a{"a", j};
+    fake_component component{"a", journal};
     async::signal go{daemon.executor()};
     daemon.run_periodically(1h, "slow", [&]() -> async::task<void> {
-        j.add("tick");
+        journal.add("tick");
         co_await go.wait_for(20s);
-        j.add("tock");
+        journal.add("tock");
     });
     daemon.background().spawn("lets it go on when stopping", [&]() -> async::task<void> {
         const std::shared_ptr<void> on_exit(nullptr, [&](void*) { go.set(); });
         co_await async::sleep_for(1h);
     });
-    daemon.start_in_order({a});
-    running_daemon r{daemon};
-    REQUIRE(testkit::eventually(20s, [&] { return j.count("tick") == 1; }));
-    CHECK(r.stop() == 0);
-    CHECK(j.all() == std::vector<std::string>{"start a", "started a", "tick", "tock", "stop a", "stopped a"});
+    daemon.start_in_order({component});
+    running_daemon running{daemon};
+    REQUIRE(testkit::eventually(20s, [&] { return journal.count("tick") == 1; }));
+    CHECK(running.stop() == 0);
+    CHECK(journal.all() ==
+          std::vector<std::string>{"start a", "started a", "tick", "tock", "stop a", "stopped a"});
 }
 
 TEST_CASE("ticks of one timer never overlap")
@@ -333,7 +336,7 @@ TEST_CASE("ticks of one timer never overlap")
         ++ticks;
     });
     daemon.start_in_order({});
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     REQUIRE(testkit::eventually(10s, [&] { return ticks > 10; }));
     CHECK(peak == 1);
 }
@@ -345,13 +348,13 @@ TEST_CASE("an extra health check affects readiness, and one that throws counts a
     daemon.add_health_check("disk", [&] {
         if (mode == 2)
             throw std::runtime_error("can't look");
-        async::health h;
-        h.ok = mode == 0;
-        h.detail = "full";
-        return h;
+        async::health health;
+        health.ok = mode == 0;
+        health.detail = "full";
+        return health;
     });
     daemon.start_in_order({});
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     CHECK(call_admin_port(daemon.admin_port(), "GET", "/ready").status == 200);
     mode = 1;
     CHECK(call_admin_port(daemon.admin_port(), "GET", "/ready").body == "disk: full\n");
@@ -366,7 +369,7 @@ TEST_CASE("the log level changes on the admin port")
     const testkit::captured_log log;
     runtime::daemon daemon{quick_settings()};
     daemon.start_in_order({});
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     const int port = daemon.admin_port();
     CHECK(call_admin_port(port, "GET", "/log-level").body == "info\n");
     CHECK(call_admin_port(port, "PUT", "/log-level", "debug\n").status == 200);
@@ -383,78 +386,79 @@ TEST_CASE("metrics show the process, the timers and the readiness")
     runtime::daemon daemon{quick_settings()};
     daemon.run_periodically(1h, "shown", []() -> async::task<void> { co_return; });
     daemon.start_in_order({});
-    running_daemon r{daemon};
-    admin_response a;
+    running_daemon running{daemon};
+    admin_response response;
     CHECK(testkit::eventually(20s, [&] {
-        a = call_admin_port(daemon.admin_port(), "GET", "/metrics");
-        return a.body.find("coursegate_ready 1") != std::string::npos &&
-               a.body.find("coursegate_ticks_total{outcome=\"good\",timer=\"shown\"} 1") != std::string::npos;
+        response = call_admin_port(daemon.admin_port(), "GET", "/metrics");
+        return response.body.find("coursegate_ready 1") != std::string::npos &&
+               response.body.find("coursegate_ticks_total{outcome=\"good\",timer=\"shown\"} 1") !=
+                   std::string::npos;
     }));
-    CHECK(a.status == 200);
-    CHECK_THAT(a.body, Contains("process_resident_memory_bytes"));
+    CHECK(response.status == 200);
+    CHECK_THAT(response.body, Contains("process_resident_memory_bytes"));
 }
 
 TEST_CASE("the log says when it is ready and how long that took, then every change")
 {
     const testkit::captured_log log;
-    journal j;
+    journal journal;
     runtime::daemon daemon{quick_settings()};
-    fake_component a{"broker", j};
-    a.ok = false;
-    daemon.start_in_order({a});
-    running_daemon r{daemon};
+    fake_component component{"broker", journal};
+    component.ok = false;
+    daemon.start_in_order({component});
+    running_daemon running{daemon};
     REQUIRE(call_admin_port(daemon.admin_port(), "GET", "/ready").status == 503);
     CHECK_FALSE(line_with_message(log, "ready"));
-    a.ok = true;
+    component.ok = true;
     REQUIRE(testkit::eventually(20s, [&] { return line_with_message(log, "ready").has_value(); }));
     const auto line = *line_with_message(log, "ready");
     CHECK(line["service"] == "test-daemon");
     CHECK(line["instance"] == "here:1:1");
     CHECK(line["ms"].get<int>() >= 0);
     CHECK(line["ms"].get<int>() < 300'000);
-    CHECK(r.stop() == 0);
+    CHECK(running.stop() == 0);
     CHECK(line_with_message(log, "stopped").has_value());
 }
 
 TEST_CASE("a component that does not stop in time is cancelled and does not keep the others from stopping")
 {
-    journal j;
+    journal journal;
     auto s = quick_settings();
     s.stop_limit = 30ms;
     runtime::daemon daemon{s};
-    fake_component a{"a", j};
-    fake_component b{"b", j};
-    fake_component c{"c", j};
-    b.stop_takes = 1h;
-    c.stop_fails = true;
+    fake_component first{"a", journal};
+    fake_component second{"b", journal};
+    fake_component third{"c", journal};
+    second.stop_takes = 1h;
+    third.stop_fails = true;
     const testkit::captured_log log;
-    daemon.start_in_order({a, b, c});
-    running_daemon r{daemon};
-    CHECK(r.stop() == 0);
-    CHECK(j.count("stop b") == 1);
-    CHECK(j.count("stopped b") == 0);
-    CHECK(j.count("stopped a") == 1);
+    daemon.start_in_order({first, second, third});
+    running_daemon running{daemon};
+    CHECK(running.stop() == 0);
+    CHECK(journal.count("stop b") == 1);
+    CHECK(journal.count("stopped b") == 0);
+    CHECK(journal.count("stopped a") == 1);
     CHECK(log.has("shutdown timed out"));
     CHECK(log.has("failed while stopping"));
 }
 
 TEST_CASE("a daemon asked to stop while it starts gives up the start and stops")
 {
-    journal j;
+    journal journal;
     runtime::daemon daemon{quick_settings()};
-    fake_component a{"a", j};
-    fake_component b{"b", j};
-    fake_component c{"c", j};
-    b.start_takes = 1h;
+    fake_component first{"a", journal};
+    fake_component second{"b", journal};
+    fake_component third{"c", journal};
+    second.start_takes = 1h;
     std::thread other{[&] {
-        testkit::eventually(20s, [&] { return j.count("start b") == 1; });
+        testkit::eventually(20s, [&] { return journal.count("start b") == 1; });
         daemon.request_stop();
     }};
-    daemon.start_in_order({a, b, c});
+    daemon.start_in_order({first, second, third});
     other.join();
     CHECK(daemon.run() == 0);
-    CHECK(j.all() == std::vector<std::string>{
-                         "start a", "started a", "start b", "stop b", "stopped b", "stop a", "stopped a"});
+    CHECK(journal.all() == std::vector<std::string>{"start a", "started a", "start b", "stop b", "stopped b",
+                               "stop a", "stopped a"});
 }
 
 TEST_CASE("work that nobody waits for does not keep the daemon from ending")
@@ -466,14 +470,14 @@ TEST_CASE("work that nobody waits for does not keep the daemon from ending")
     daemon.background().spawn("call", [&]() -> async::task<void> {
         http::client_request r;
         r.url = "http://127.0.0.1:" + std::to_string(daemon.admin_port()) + "/live";
-        const auto got = co_await client.send(std::move(r));
-        status = got.has_value() ? got->status : -1;
+        const auto received = co_await client.send(std::move(r));
+        status = received.has_value() ? received->status : -1;
     });
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     REQUIRE(testkit::eventually(20s, [&] { return status != 0; }));
     CHECK(status == 200);
     const auto began = std::chrono::steady_clock::now();
-    CHECK(r.stop() == 0);
+    CHECK(running.stop() == 0);
     CHECK(std::chrono::steady_clock::now() - began < 4s);
 }
 
@@ -486,47 +490,47 @@ TEST_CASE("a timer added after the start ticks")
         ++ticks;
         co_return;
     });
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     CHECK(testkit::eventually(20s, [&] { return ticks == 1; }));
 }
 
 TEST_CASE("SIGTERM drains and ends with 0")
 {
-    journal j;
+    journal journal;
     runtime::daemon daemon{quick_settings()};
-    fake_component a{"a", j};
+    fake_component a{"a", journal};
     daemon.start_in_order({a});
-    running_daemon r{daemon};
+    running_daemon running{daemon};
     ::kill(::getpid(), SIGTERM);
-    CHECK(r.wait() == 0);
-    CHECK(j.count("stopped a") == 1);
+    CHECK(running.wait() == 0);
+    CHECK(journal.count("stopped a") == 1);
 }
 
 TEST_CASE("a second signal ends the process at once")
 {
-    runtime::child c{[] {
+    runtime::child child{[] {
         log::set_sink(nullptr);
-        journal j;
+        journal journal;
         auto s = quick_settings();
         s.stop_limit = 1h;
         runtime::daemon daemon{s};
-        fake_component a{"a", j};
+        fake_component a{"a", journal};
         a.stop_takes = 1h;
         daemon.start_in_order({a});
         ::_exit(daemon.run());
     }};
-    REQUIRE(c.wait_for_output("\"ready\""));
-    ::kill(c.pid(), SIGINT);
-    REQUIRE(c.wait_for_output("signal received"));
-    ::kill(c.pid(), SIGTERM);
-    CHECK(c.wait() == 128 + SIGTERM);
+    REQUIRE(child.wait_for_output("\"ready\""));
+    ::kill(child.pid(), SIGINT);
+    REQUIRE(child.wait_for_output("signal received"));
+    ::kill(child.pid(), SIGTERM);
+    CHECK(child.wait() == 128 + SIGTERM);
 }
 
 TEST_CASE("an unstoppable component does not hang shutdown: the process exits with 1 and logs why")
 {
-    runtime::child c{[] {
+    runtime::child child{[] {
         log::set_sink(nullptr);
-        journal j;
+        journal journal;
         auto s = quick_settings();
         s.stop_limit = 20ms;
         runtime::daemon daemon{s};
@@ -550,6 +554,6 @@ TEST_CASE("an unstoppable component does not hang shutdown: the process exits wi
         daemon.request_stop();
         ::_exit(daemon.run());
     }};
-    CHECK(c.wait() == 1);
-    CHECK_THAT(c.output(), Contains("did not stop") && Contains("stubborn"));
+    CHECK(child.wait() == 1);
+    CHECK_THAT(child.output(), Contains("did not stop") && Contains("stubborn"));
 }

@@ -237,7 +237,7 @@ namespace {
 
 int run_with(std::vector<std::string> arguments, std::string& output)
 {
-    runtime::child c{[&] {
+    runtime::child child{[&] {
         arguments.insert(arguments.begin(), "stepik-sync");
         std::vector<char*> argv;
         for (auto& a : arguments)
@@ -252,8 +252,8 @@ int run_with(std::vector<std::string> arguments, std::string& output)
             ::_exit(runtime::report_fatal(e));
         }
     }};
-    const int code = c.wait();
-    output = c.output();
+    const int code = child.wait();
+    output = child.output();
     return code;
 }
 
@@ -293,7 +293,7 @@ TEST_CASE("a DATABASE_URL that is rejected does not show any of a password that 
 
 TEST_CASE("a daemon clears the environment variables that libpq would read")
 {
-    runtime::child c{[] {
+    runtime::child child{[] {
         ::setenv("PGHOST", "elsewhere", 1);
         ::setenv("PGSSLMODE", "disable", 1);
         ::setenv("DATABASE_URL", "kept", 1);
@@ -301,19 +301,19 @@ TEST_CASE("a daemon clears the environment variables that libpq would read")
         const bool gone = ::getenv("PGHOST") == nullptr && ::getenv("PGSSLMODE") == nullptr;
         ::_exit(gone && ::getenv("DATABASE_URL") != nullptr ? 0 : 1);
     }};
-    CHECK(c.wait() == 0);
+    CHECK(child.wait() == 0);
 }
 
 TEST_CASE("reading the process environment disables core dumps")
 {
-    runtime::child c{[] {
+    runtime::child child{[] {
         const runtime::environment env;
         rlimit core{1, 1};
         ::getrlimit(RLIMIT_CORE, &core);
         ::_exit(
             core.rlim_cur == 0 && core.rlim_max == 0 && ::prctl(PR_GET_DUMPABLE, 0, 0, 0, 0) == 0 ? 0 : 1);
     }};
-    CHECK(c.wait() == 0);
+    CHECK(child.wait() == 0);
 }
 
 TEST_CASE("with a real provider, any publicly known secret is rejected")
@@ -346,7 +346,7 @@ TEST_CASE("with a real provider, any publicly known secret is rejected")
 
 TEST_CASE("a daemon may open as many files as the system allows")
 {
-    runtime::child c{[] {
+    runtime::child child{[] {
         rlimit files{};
         ::getrlimit(RLIMIT_NOFILE, &files);
         files.rlim_cur = 256;
@@ -355,7 +355,7 @@ TEST_CASE("a daemon may open as many files as the system allows")
         ::getrlimit(RLIMIT_NOFILE, &files);
         ::_exit(files.rlim_cur > 256 && files.rlim_cur == files.rlim_max ? 0 : 1);
     }};
-    CHECK(c.wait() == 0);
+    CHECK(child.wait() == 0);
 }
 
 TEST_CASE("--help lists every setting that is read, with its default")
@@ -386,8 +386,8 @@ TEST_CASE("--version prints the version, unknown arguments are rejected, and wit
 TEST_CASE("a fatal error is printed as one line without secrets")
 {
     log::register_secret(base::secret{"fatal-secret"});
-    runtime::child c{
+    runtime::child child{
         [] { ::_exit(runtime::report_fatal(std::runtime_error("no login with fatal-secret"))); }};
-    CHECK(c.wait() == 1);
-    CHECK(c.output() == "no login with ***\n");
+    CHECK(child.wait() == 1);
+    CHECK(child.output() == "no login with ***\n");
 }

@@ -30,17 +30,17 @@ public:
 
 private:
     // By an event of its own: the database is there from before the start until after the stop.
-    async::task<void> note(std::string what)
+    async::task<void> note(std::string entry)
     {
-        journal_.push_back(name_ + what);
-        events::envelope e;
-        e.id = base::new_uuid();
-        e.source = "/test";
-        e.type = "access_ended";
-        e.time = base::now();
-        e.subject = journal_.back();
-        e.data = "{}";
-        co_await db_.transact([&e](db::transaction& tx) { outbox::add_envelope(tx, e); });
+        journal_.push_back(name_ + entry);
+        events::envelope envelope;
+        envelope.id = base::new_uuid();
+        envelope.source = "/test";
+        envelope.type = "access_ended";
+        envelope.time = base::now();
+        envelope.subject = journal_.back();
+        envelope.data = "{}";
+        co_await db_.transact([&envelope](db::transaction& tx) { outbox::add_envelope(tx, envelope); });
     }
 
     std::string name_;
@@ -55,17 +55,17 @@ TEST_CASE("a daemon's events go by its outbox to its handler, and it stops in th
     const auto& slice = slices::find("web-gateway");
     const testkit::database data;
     const testkit::broker broker{slices::topology_of(slice)};
-    runtime::slice_settings s;
-    s.service = slice.service;
-    s.admin_host = "127.0.0.1";
-    s.instance = "a:1:b";
-    s.database = data.settings_as(slice.service);
-    s.database.search_path.clear(); // the slice knows
-    s.broker = broker.settings();
-    s.secret_key = base::secret("YSBrZXkgdGhhdCBvbmx5IHRoaXMgdGVzdCBrbm93cyE=");
+    runtime::slice_settings settings;
+    settings.service = slice.service;
+    settings.admin_host = "127.0.0.1";
+    settings.instance = "a:1:b";
+    settings.database = data.settings_as(slice.service);
+    settings.database.search_path.clear(); // the slice knows
+    settings.broker = broker.settings();
+    settings.secret_key = base::secret("YSBrZXkgdGhhdCBvbmx5IHRoaXMgdGVzdCBrbm93cyE=");
 
     std::vector<std::string> journal;
-    runtime::slice_daemon daemon{s};
+    runtime::slice_daemon daemon{settings};
     part work{"work", journal, daemon.database()};
     part listener{"listener", journal, daemon.database()};
     daemon.subscriptions().on_any("web-gateway.event-log", "test.on_event",
@@ -102,15 +102,15 @@ TEST_CASE("accounts are merged and erased even if their event was lost", "[with-
     add(base::new_uuid(), "null", "null");
     add(second, "now() - interval '40 days'", "null"); // only the merged account leads to this one
     add(first, "now()", "'" + base::to_string(second) + "'");
-    runtime::slice_settings s;
-    s.service = slice.service;
-    s.admin_host = "127.0.0.1";
-    s.instance = "a:1:b";
-    s.database = data.settings_as(slice.service);
-    s.broker = broker.settings();
-    s.secret_key = base::secret("YSBrZXkgdGhhdCBvbmx5IHRoaXMgdGVzdCBrbm93cyE=");
+    runtime::slice_settings settings;
+    settings.service = slice.service;
+    settings.admin_host = "127.0.0.1";
+    settings.instance = "a:1:b";
+    settings.database = data.settings_as(slice.service);
+    settings.broker = broker.settings();
+    settings.secret_key = base::secret("YSBrZXkgdGhhdCBvbmx5IHRoaXMgdGVzdCBrbm93cyE=");
 
-    runtime::slice_daemon daemon{s};
+    runtime::slice_daemon daemon{settings};
     std::vector<std::vector<base::uuid>> calls;
     runtime::account_hooks hooks;
     hooks.merge = [&](db::transaction&, const base::uuid& from, const base::uuid& to) {

@@ -66,19 +66,19 @@ bool names_a_subject(const slices::row_kind& kind)
 
 // The events, products, lessons and other subjects that the visitor may choose from, by kind.
 std::map<std::string, std::vector<audience::part>> load_subject_choices(
-    db::transaction& tx, const visitor& who)
+    db::transaction& tx, const visitor& viewer)
 {
-    auto wanted = nlohmann::json::array();
+    auto requested_kinds = nlohmann::json::array();
     for (const auto& kind : slices::row_kinds("accounts.v_audiences")) {
-        const auto may = rights_of(who, kind.needs);
-        if (!may.is_staff() || !names_a_subject(kind))
+        const auto rights = rights_of(viewer, kind.needs);
+        if (!rights.is_staff() || !names_a_subject(kind))
             continue;
-        wanted.push_back({{"kind", kind.name}});
-        if (const auto courses = may.viewable_courses())
-            wanted.back()["viewable"] = *courses;
+        requested_kinds.push_back({{"kind", kind.name}});
+        if (const auto courses = rights.viewable_courses())
+            requested_kinds.back()["viewable"] = *courses;
     }
     std::map<std::string, std::vector<audience::part>> out;
-    for (const auto& r : tx.exec(select_audience_choices, wanted.dump())) {
+    for (const auto& r : tx.exec(select_audience_choices, requested_kinds.dump())) {
         const auto kind = db::get<std::string>(r, "kind");
         out[kind].push_back({{kind, db::get<std::string>(r, "subject")}, db::get<std::string>(r, "title")});
     }
@@ -89,9 +89,9 @@ std::map<std::string, std::vector<audience::part>> load_subject_choices(
 class audience_resolver
 {
 public:
-    audience_resolver(db::transaction& tx, const visitor& who, audience_use use)
-        : tx_(tx), who_(who), use_(use),
-          needed_(use == audience_use::download ? right::exports : right::students)
+    audience_resolver(db::transaction& tx, const visitor& viewer, audience_use use)
+        : tx_(tx), viewer_(viewer), use_(use),
+          required_right_(use == audience_use::download ? right::exports : right::students)
     {}
 
     std::optional<audience> resolve(audience_filter filter)
@@ -117,16 +117,17 @@ public:
                 return !names_a_subject(kind_of(p.term)) && !holds(kind_of(p.term).needs, course);
             });
         });
-        const auto omitted = std::erase_if(courses, [&](auto course) { return !holds(needed_, course); });
+        const auto omitted =
+            std::erase_if(courses, [&](auto course) { return !holds(required_right_, course); });
         if (omitted > 0 && use_ == audience_use::download)
             return std::nullopt; // the file would lack rows of its list
-        const auto may = rights_of(who_, needed_);
+        const auto rights = rights_of(viewer_, required_right_);
         out.is_whole_school =
-            !filter.course_id && (use_ == audience_use::message ? may.changes_all : may.sees_all);
+            !filter.course_id && (use_ == audience_use::message ? rights.changes_all : rights.sees_all);
         if (out.courses().empty() && !(out.is_whole_school && !names_a_subject(kind_of(terms.front()))))
             return std::nullopt;
-        out.creator = filter.course_id ? "" : who_.name();
-        require(needed_, out.courses());
+        out.creator = filter.course_id ? "" : viewer_.name();
+        require(required_right_, out.courses());
         out.required = team_right_names(required_);
         return out;
     }
@@ -138,32 +139,33 @@ private:
             std::ranges::find(kinds_, term.kind, &slices::row_kind::name) - kinds_.begin()));
     }
 
-    bool holds(right needed, std::int64_t course) const
+    bool holds(right required_right, std::int64_t course) const
     {
-        const auto may = rights_of(who_, needed);
-        return use_ == audience_use::message ? may.can_edit(course) : may.can_view(course);
+        const auto rights = rights_of(viewer_, required_right);
+        return use_ == audience_use::message ? rights.can_edit(course) : rights.can_view(course);
     }
 
-    void require(right needed, const std::vector<std::int64_t>& courses)
+    void require(right required_right, const std::vector<std::int64_t>& courses)
     {
         for (const auto course : courses)
-            required_[course].insert(needed);
+            required_[course].insert(required_right);
     }
 
-    std::optional<audience::part> resolve_term(const audience_term& term, std::optional<std::int64_t> only)
+    std::optional<audience::part> resolve_term(
+        const audience_term& term, std::optional<std::int64_t> only_course)
     {
         const auto& kind = kind_of(term);
         const auto subject = names_a_subject(kind) ? subject_of(term) : typed_subject{};
         // A chosen course does not hide the event or the product of another from a later term.
         if (names_a_subject(kind) && has_first_term_)
-            only.reset();
+            only_course.reset();
         has_first_term_ = true;
         audience::part out{term};
         for (const auto& row : tx_.exec(select_audience_courses, term.kind, subject.item_id, subject.number))
         {
             const auto course = db::get<std::int64_t>(row, "course_id");
             const auto guards = db::get<std::vector<std::int64_t>>(row, "guarded_by");
-            if (only.value_or(course) != course ||
+            if (only_course.value_or(course) != course ||
                 !std::ranges::all_of(guards, [&](auto c) { return holds(kind.needs, c); }))
                 continue;
             if (out.courses.empty() || out.courses.back() != course)
@@ -171,15 +173,15 @@ private:
             out.title = db::get<std::string>(row, "title");
             require(kind.needs, guards);
         }
-        if (out.courses.empty() && (names_a_subject(kind) || !rights_of(who_, kind.needs).sees_all))
+        if (out.courses.empty() && (names_a_subject(kind) || !rights_of(viewer_, kind.needs).sees_all))
             return std::nullopt;
         return out;
     }
 
     db::transaction& tx_;
-    const visitor& who_;
+    const visitor& viewer_;
     const audience_use use_;
-    const right needed_;
+    const right required_right_;
     const std::vector<slices::row_kind> kinds_ = slices::row_kinds("accounts.v_audiences");
     team_rights required_;
     bool has_first_term_ = false;
@@ -188,15 +190,15 @@ private:
 } // namespace
 
 std::optional<audience> find_audience(
-    db::transaction& tx, const visitor& who, const audience_filter& filter, audience_use use)
+    db::transaction& tx, const visitor& viewer, const audience_filter& filter, audience_use use)
 {
-    return audience_resolver(tx, who, use).resolve(filter);
+    return audience_resolver(tx, viewer, use).resolve(filter);
 }
 
 audience require_audience(
-    db::transaction& tx, const visitor& who, const audience_filter& filter, audience_use use)
+    db::transaction& tx, const visitor& viewer, const audience_filter& filter, audience_use use)
 {
-    auto found = find_audience(tx, who, filter, use);
+    auto found = find_audience(tx, viewer, filter, use);
     if (!found)
         throw not_found("Audience not found.", "audience");
     return std::move(*found);
@@ -215,9 +217,9 @@ std::vector<audience_member> load_audience_members(db::transaction& tx, const au
     auto out = load(selection.parts.front());
     out.erase(std::unique(out.begin(), out.end()), out.end());
     for (auto part = selection.parts.begin() + 1; part != selection.parts.end() && !out.empty(); ++part) {
-        const auto others = load(*part);
+        const auto term_members = load(*part);
         std::erase_if(out, [&](const audience_member& member) {
-            return std::ranges::binary_search(others, member.user_id, {}, &audience_member::user_id) ==
+            return std::ranges::binary_search(term_members, member.user_id, {}, &audience_member::user_id) ==
                    part->term.is_negated;
         });
     }
@@ -241,13 +243,13 @@ int count_audience(db::transaction& tx, const audience& selection)
         exec_audience_part(tx, count_audience_members, selection, selection.parts.front())[0], "n");
 }
 
-std::vector<audience::part> list_audience_choices(db::transaction& tx, const visitor& who)
+std::vector<audience::part> list_audience_choices(db::transaction& tx, const visitor& viewer)
 {
-    auto subjects = load_subject_choices(tx, who);
+    auto subjects = load_subject_choices(tx, viewer);
     std::vector<audience::part> out;
     for (const auto& kind : slices::row_kinds("accounts.v_audiences")) {
-        const auto may = rights_of(who, kind.needs);
-        if (!may.is_staff())
+        const auto rights = rights_of(viewer, kind.needs);
+        if (!rights.is_staff())
             continue;
         if (names_a_subject(kind))
             std::ranges::move(subjects[kind.name], std::back_inserter(out));
@@ -261,16 +263,16 @@ std::vector<audience::part> list_audience_choices(db::transaction& tx, const vis
 }
 
 nlohmann::json audience_actions(
-    db::transaction& tx, const visitor& who, std::string_view terms, std::optional<std::int64_t> course_id)
+    db::transaction& tx, const visitor& viewer, std::string_view terms, std::optional<std::int64_t> course_id)
 {
-    return audience_actions(tx, who, {parse_audience_terms(terms, "audience"), course_id}, std::nullopt);
+    return audience_actions(tx, viewer, {parse_audience_terms(terms, "audience"), course_id}, std::nullopt);
 }
 
 nlohmann::json audience_actions(
-    db::transaction& tx, const visitor& who, const audience_filter& filter, std::optional<int> count)
+    db::transaction& tx, const visitor& viewer, const audience_filter& filter, std::optional<int> count)
 {
-    const auto to_message = find_audience(tx, who, filter, audience_use::message);
-    const auto to_download = find_audience(tx, who, filter, audience_use::download);
+    const auto to_message = find_audience(tx, viewer, filter, audience_use::message);
+    const auto to_download = find_audience(tx, viewer, filter, audience_use::download);
     if (!to_message && !to_download)
         return nullptr;
     const bool is_counted = count.has_value();

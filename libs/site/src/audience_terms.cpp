@@ -118,7 +118,7 @@ std::string describe_audience_part(const texts::localizer& tr, const audience::p
         return part.term.kind;
     const auto days =
         is_positive_number(part.term.subject, 3650)
-            ? tr.plural(texts::say("{n} day"), texts::say("{n} days"), std::stoi(part.term.subject))
+            ? tr.plural(texts::msg("{n} day"), texts::msg("{n} days"), std::stoi(part.term.subject))
             : std::string();
     return tr.text(kind->title, {{"title", part.title}, {"days", days}});
 }
@@ -129,7 +129,7 @@ std::string describe_audience(const texts::localizer& tr, const audience& select
     for (const auto& part : selection.parts) {
         const auto words = describe_audience_part(tr, part);
         out += out.empty() ? "" : " · ";
-        out += part.term.is_negated ? tr.text(texts::say("Except: {people}"), {{"people", words}}) : words;
+        out += part.term.is_negated ? tr.text(texts::msg("Except: {people}"), {{"people", words}}) : words;
     }
     return out;
 }

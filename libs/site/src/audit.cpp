@@ -25,24 +25,24 @@ std::optional<std::string> null_if_empty(const std::string& text)
 
 } // namespace
 
-void write_audit(db::transaction& tx, std::string_view service, const actor& by, std::string_view what,
+void write_audit(db::transaction& tx, std::string_view service, const actor& by, std::string_view action,
     const std::string& target, const nlohmann::json& before, const nlohmann::json& after)
 {
-    if (const auto& slice = slices::find(std::string(service)); !slice.may_audit(what))
+    if (const auto& slice = slices::find(std::string(service)); !slice.may_audit(action))
         throw std::logic_error(
-            "`audits` of services/" + slice.service + "/slice.json is missing " + std::string(what));
+            "`audits` of services/" + slice.service + "/slice.json is missing " + std::string(action));
     events::audit_entry_created event;
-    event.actor = by.who;
+    event.actor = by.principal;
     event.on_behalf_of = by.on_behalf_of;
-    event.action = what;
+    event.action = action;
     event.target = target;
     event.before = dump_unless_null(before);
     event.after = dump_unless_null(after);
-    event.reason = by.why;
+    event.reason = by.reason;
     event.request_id = null_if_empty(by.request_id);
     event.address = null_if_empty(by.address);
     event.api_key_id = by.api_key_id;
-    event.via_daemon = by.through;
+    event.via_daemon = by.via_daemon;
     event.done_at = base::now();
     outbox::add(tx, service, event, cause_of(by));
 }

@@ -22,9 +22,10 @@ std::int64_t unix_second_of(base::time_point time)
 std::string sign_body_announcement(const base::secret& token, std::int64_t second, std::string_view method,
     std::string_view target, std::size_t bytes)
 {
-    const auto at = std::to_string(second);
-    const auto all = at + " " + std::string(method) + " " + std::string(target) + " " + std::to_string(bytes);
-    return at + "." +
+    const auto timestamp = std::to_string(second);
+    const auto all =
+        timestamp + " " + std::string(method) + " " + std::string(target) + " " + std::to_string(bytes);
+    return timestamp + "." +
            base::to_hex(base::hmac_sha256(base::hmac_sha256(token.expose(), "coursegate body"), all));
 }
 
@@ -41,14 +42,15 @@ void announce_body(
 bool is_body_announced(
     const base::secret& token, const http::request& request, std::size_t bytes, base::time_point now)
 {
-    const auto given = request.headers.get(body_header).value_or("");
+    const auto announcement = request.headers.get(body_header).value_or("");
     std::int64_t second = 0; // stays 0, which is long ago, if the header begins with no number
-    std::from_chars(given.data(), given.data() + given.size(), second);
-    const auto here = unix_second_of(now);
-    if (token.empty() || second < here - signature_ttl.count() || second > here + signature_ttl.count())
+    std::from_chars(announcement.data(), announcement.data() + announcement.size(), second);
+    const auto current_second = unix_second_of(now);
+    if (token.empty() || second < current_second - signature_ttl.count() ||
+        second > current_second + signature_ttl.count())
         return false;
     return base::equal_in_constant_time(
-        given, sign_body_announcement(token, second, request.method, request.target, bytes));
+        announcement, sign_body_announcement(token, second, request.method, request.target, bytes));
 }
 
 } // namespace coursegate::site

@@ -38,11 +38,11 @@ struct value_axis
         top = std::max<std::int64_t>(1, (largest + step - 1) / step) * step;
     }
 
-    // `value` as a length, where the whole axis is `full` long.
-    std::int64_t length(std::int64_t value, std::int64_t full) const
+    // `value` as a length, where the whole axis is `axis_length` long.
+    std::int64_t length(std::int64_t value, std::int64_t axis_length) const
     {
         return std::llround(
-            static_cast<double>(value) / static_cast<double>(top) * static_cast<double>(full));
+            static_cast<double>(value) / static_cast<double>(top) * static_cast<double>(axis_length));
     }
 
     std::int64_t step = 1;
@@ -144,11 +144,11 @@ void add_marks(nlohmann::json& out, const chart& graph, const value_axis& axis)
         bars.push_back(bar_json(graph, mark.point, from, to));
         const auto mark_x = centre_of(mark.point, graph);
         auto mark_y = std::max<std::int64_t>(plot_height - to, 0);
-        const auto covers = [&](const auto& other) {
+        const auto overlaps = [&](const auto& other) {
             return std::abs(other.first - mark_x) < badge_width &&
                    std::abs(other.second - mark_y) < badge_height;
         };
-        while (std::ranges::any_of(badges, covers))
+        while (std::ranges::any_of(badges, overlaps))
             mark_y += badge_height / 2;
         badges.emplace_back(mark_x, mark_y);
         out["marks"].push_back(
@@ -161,7 +161,8 @@ void add_marks(nlohmann::json& out, const chart& graph, const value_axis& axis)
 }
 
 // The tooltips, and the rows of the table. The table leaves out the points at which nothing happened.
-void add_points(nlohmann::json& out, const chart& graph, const std::vector<const chart_series*>& shown)
+void add_points(
+    nlohmann::json& out, const chart& graph, const std::vector<const chart_series*>& visible_series)
 {
     const auto stride = (graph.points.size() + max_axis_labels - 1) / max_axis_labels;
     for (std::size_t i = 0; i < graph.points.size(); ++i) {
@@ -174,7 +175,7 @@ void add_points(nlohmann::json& out, const chart& graph, const std::vector<const
         auto tooltip = point.title;
         auto cells = nlohmann::json::array();
         bool is_notable = std::ranges::count(graph.marks, i, &chart_mark::point) > 0;
-        for (const auto* series : shown) {
+        for (const auto* series : visible_series) {
             const auto value = value_at(*series, i);
             const auto text = i < series->texts.size() ? series->texts[i]
                               : value                  ? graph.scale.format(*value)
@@ -253,29 +254,29 @@ chart_scale percent_scale()
     return {[](std::int64_t n) { return std::to_string(n) + "%"; }, {1, 2, 5, 10, 20}};
 }
 
-std::int64_t percent_of(std::int64_t part, std::int64_t whole)
+std::int64_t percent_of(std::int64_t part, std::int64_t total)
 {
-    if (part <= 0 || whole <= 0)
+    if (part <= 0 || total <= 0)
         return 0;
-    const auto rounded = std::llround(100.0 * static_cast<double>(part) / static_cast<double>(whole));
-    return part < whole ? std::clamp<std::int64_t>(rounded, 1, 99) : rounded;
+    const auto rounded = std::llround(100.0 * static_cast<double>(part) / static_cast<double>(total));
+    return part < total ? std::clamp<std::int64_t>(rounded, 1, 99) : rounded;
 }
 
-std::string format_share(std::int64_t part, std::int64_t whole)
+std::string format_share(std::int64_t part, std::int64_t total)
 {
-    return whole > 0 ? std::to_string(percent_of(part, whole)) + "%" : "—";
+    return total > 0 ? std::to_string(percent_of(part, total)) + "%" : "—";
 }
 
 nlohmann::json chart_json(const chart& graph)
 {
-    std::vector<const chart_series*> shown;
+    std::vector<const chart_series*> visible_series;
     std::int64_t largest = 0;
     for (const auto& series : graph.series) {
         std::int64_t peak = 0;
         for (std::size_t i = 0; i < graph.points.size(); ++i)
             peak = std::max(peak, value_at(series, i).value_or(0));
-        if (peak > 0 || shown.empty())
-            shown.push_back(&series);
+        if (peak > 0 || visible_series.empty())
+            visible_series.push_back(&series);
         if (series.style != chart_style::band)
             largest = std::max(largest, peak);
     }
@@ -291,7 +292,7 @@ nlohmann::json chart_json(const chart& graph)
     for (auto value = axis.top; value >= 0; value -= axis.step)
         plot["gridlines"].push_back({{"y", svg_percent(plot_height - axis.length(value, plot_height))},
             {"label", graph.scale.format(value)}});
-    for (const auto* series : shown) {
+    for (const auto* series : visible_series) {
         const auto style = style_names.at(static_cast<std::size_t>(series->style));
         plot["legend"].push_back({{"style", style}, {"name", series->name}});
         plot["columns"].push_back({{"name", series->name}});
@@ -300,7 +301,7 @@ nlohmann::json chart_json(const chart& graph)
             shape_json(graph, *series, axis));
     }
     add_marks(plot, graph, axis);
-    add_points(plot, graph, shown);
+    add_points(plot, graph, visible_series);
     const bool repeats_title =
         plot["legend"].size() == 1 && graph.title.starts_with(graph.series.front().name);
     nlohmann::json out{{"chart_title", graph.title}, {"has_legend", !repeats_title}, {"row_list", false}};

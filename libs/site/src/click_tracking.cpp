@@ -48,9 +48,9 @@ std::optional<std::int32_t> visitor_mark(
     return byte(hash[0]) * 65536 + byte(hash[1]) * 256 + byte(hash[2]);
 }
 
-std::string normalize_source_tag(std::string_view entered)
+std::string normalize_source_tag(std::string_view raw_tag)
 {
-    const auto text = input::fold_for_comparison(entered);
+    const auto text = input::fold_for_comparison(raw_tag);
     std::string out;
     for (std::size_t i = 0, kept = 0; i < text.size() && kept < 32; ++i) {
         const auto byte = static_cast<unsigned char>(text[i]);

@@ -14,14 +14,14 @@ constexpr db::statement select_contacts_among{
 } // namespace
 
 contact_links::contact_links(
-    db::transaction& tx, const visitor& who, const std::vector<base::uuid>& people, right listed_by)
+    db::transaction& tx, const visitor& viewer, const std::vector<base::uuid>& people, right listed_by)
 {
-    auto may = rights_of(who, right::students);
-    may.own.merge(rights_of(who, listed_by).own);
-    if (people.empty() || !may.is_staff())
+    auto rights = rights_of(viewer, right::students);
+    rights.own_courses.merge(rights_of(viewer, listed_by).own_courses);
+    if (people.empty() || !rights.is_staff())
         return;
-    const std::vector<std::int64_t> courses(may.own.begin(), may.own.end());
-    for (const auto& r : tx.exec(select_contacts_among, people, may.sees_all, courses, who.name()))
+    const std::vector<std::int64_t> courses(rights.own_courses.begin(), rights.own_courses.end());
+    for (const auto& r : tx.exec(select_contacts_among, people, rights.sees_all, courses, viewer.name()))
         contacts_.emplace(db::get<base::uuid>(r, "user_id"),
             contact{db::get<std::string>(r, "name"), db::get<std::string>(r, "email")});
 }

@@ -22,15 +22,15 @@ std::vector<course_title> read_course_titles(const pqxx::result& rows)
 } // namespace
 
 std::vector<course_title> course_titles(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only)
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids)
 {
-    return read_course_titles(tx.exec(select_course_titles, only, true));
+    return read_course_titles(tx.exec(select_course_titles, course_ids, true));
 }
 
 std::vector<course_title> active_course_titles(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only)
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids)
 {
-    return read_course_titles(tx.exec(select_course_titles, only, false));
+    return read_course_titles(tx.exec(select_course_titles, course_ids, false));
 }
 
 std::string find_course_title(const std::vector<course_title>& all, std::int64_t course_id)

@@ -21,16 +21,16 @@ http::response csv_response(const std::string& file, std::string content)
 }
 
 http::response csv_stream(
-    const std::string& file, std::string head, std::function<async::task<csv_chunk>()> more)
+    const std::string& file, std::string head, std::function<async::task<csv_chunk>()> next_chunk)
 {
     auto out = download_response(file);
-    out.stream = [head = std::move(head), more = std::move(more)](
-                     http::stream_writer& to) -> async::task<void> {
+    out.stream = [head = std::move(head), next_chunk = std::move(next_chunk)](
+                     http::stream_writer& writer) -> async::task<void> {
         const auto bytes = csv_writer::byte_order_mark() + head;
-        bool there = co_await to.write(bytes);
-        for (bool is_last = false; there && !is_last;) {
-            const auto chunk = co_await more();
-            there = co_await to.write(chunk.rows);
+        bool is_connected = co_await writer.write(bytes);
+        for (bool is_last = false; is_connected && !is_last;) {
+            const auto chunk = co_await next_chunk();
+            is_connected = co_await writer.write(chunk.rows);
             is_last = chunk.is_last;
         }
     };

@@ -10,34 +10,34 @@ namespace coursegate::site {
 namespace {
 
 // An attacker gains nothing from a collision, so a fast hash is enough.
-std::string compute_etag(const http::response& whole)
+std::string compute_etag(const http::response& response)
 {
     XXH128_canonical_t digest;
-    XXH128_canonicalFromHash(&digest, XXH3_128bits(whole.body.data(), whole.body.size()));
+    XXH128_canonicalFromHash(&digest, XXH3_128bits(response.body.data(), response.body.size()));
     const std::string_view bytes(reinterpret_cast<const char*>(digest.digest), sizeof digest.digest);
     return "\"" + base::to_hex(bytes) + "\"";
 }
 
 } // namespace
 
-http::response with_etag(const http::request& request, http::response whole)
+http::response with_etag(const http::request& request, http::response response)
 {
-    const auto tag = compute_etag(whole);
-    const auto known = request.headers.get("If-None-Match");
-    if (known && (*known == "*" || known->find(tag) != std::string::npos)) {
-        whole.status = 304;
-        whole.body.clear();
-        whole.headers.remove("Content-Type");
+    const auto tag = compute_etag(response);
+    const auto client_tags = request.headers.get("If-None-Match");
+    if (client_tags && (*client_tags == "*" || client_tags->find(tag) != std::string::npos)) {
+        response.status = 304;
+        response.body.clear();
+        response.headers.remove("Content-Type");
     }
-    whole.headers.set("ETag", tag);
-    return whole;
+    response.headers.set("ETag", tag);
+    return response;
 }
 
 void require_etag_match(const http::request& request, const nlohmann::json& now)
 {
-    const auto known = request.headers.get("If-Match");
-    if (known && *known != "*" &&
-        known->find(compute_etag(http::response::json(200, now))) == std::string::npos)
+    const auto client_tags = request.headers.get("If-Match");
+    if (client_tags && *client_tags != "*" &&
+        client_tags->find(compute_etag(http::response::json(200, now))) == std::string::npos)
         throw request_error(error_kind::outdated, slug::outdated,
             "The resource has changed since you retrieved it. Retrieve it again.", "If-Match");
 }

@@ -7,16 +7,16 @@
 
 namespace coursegate::site {
 
-void require_can_export(const visitor& who, right listed_by, const std::set<std::int64_t>& courses)
+void require_can_export(const visitor& viewer, right listed_by, const std::set<std::int64_t>& courses)
 {
-    const auto require = [&](right needed, std::string_view reason) {
-        const auto may = rights_of(who, needed);
-        if (!may.is_staff() || !std::ranges::all_of(courses, [&](auto id) { return may.can_view(id); }))
+    const auto require = [&](right required_right, std::string_view reason) {
+        const auto rights = rights_of(viewer, required_right);
+        if (!rights.is_staff() || !std::ranges::all_of(courses, [&](auto id) { return rights.can_view(id); }))
             throw request_error(error_kind::forbidden, slug::forbidden, std::string(reason));
     };
-    require(listed_by, texts::say("You can export only the lists that you can view."));
+    require(listed_by, texts::msg("You can export only the lists that you can view."));
     require(right::exports,
-        texts::say("This list includes a course for which you do not have the export permission."));
+        texts::msg("This list includes a course for which you do not have the export permission."));
 }
 
 } // namespace coursegate::site

@@ -10,9 +10,9 @@
 namespace coursegate::site {
 namespace {
 
-request_error malformed_form_error(const char* what)
+request_error malformed_form_error(const char* problem)
 {
-    return invalid({}, std::string("Malformed form data: ") + what + ".");
+    return invalid({}, std::string("Malformed form data: ") + problem + ".");
 }
 
 // The name comes from outside and goes into a response.

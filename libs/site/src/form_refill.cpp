@@ -21,7 +21,7 @@ struct tag_range
     std::size_t begin = 0;
     std::size_t end = 0;
 
-    bool contains(std::size_t at) const { return begin < at && at < end; }
+    bool contains(std::size_t index) const { return begin < index && index < end; }
 };
 
 std::string escaped_for_refill(std::string_view text)
@@ -52,7 +52,7 @@ std::string type_of_control(const html_tag& tag)
 
 // How many of the form's fields were sent. Nothing: a hidden field differs, so this is another form. A page generates
 // a new idempotency key each time.
-std::optional<int> form_match_score(const tag_list& tags, tag_range form, const escaped_fields& sent)
+std::optional<int> form_match_score(const tag_list& tags, tag_range form, const escaped_fields& submitted)
 {
     int out = 0;
     for (auto i = form.begin; i < form.end; ++i) {
@@ -60,50 +60,50 @@ std::optional<int> form_match_score(const tag_list& tags, tag_range form, const 
         const auto name = tags[i].get("name").value_or("");
         if (type.empty() || name == "csrf" || name == "once" || name == "idempotency_key")
             continue;
-        const auto found = sent.find(name);
-        const bool is_equal = found != sent.end() && found->second == tags[i].get("value").value_or("");
+        const auto found = submitted.find(name);
+        const bool is_equal = found != submitted.end() && found->second == tags[i].get("value").value_or("");
         if (type == "hidden" && !is_equal)
             return std::nullopt;
         if (type == "hidden" || type == "button")
             out += is_equal ? 2 : 0;
-        else if (found != sent.end())
+        else if (found != submitted.end())
             ++out;
     }
     return out;
 }
 
 std::optional<tag_range> find_sent_form(
-    const tag_list& tags, const std::string& path, const escaped_fields& sent)
+    const tag_list& tags, const std::string& path, const escaped_fields& submitted)
 {
     std::optional<tag_range> out;
-    int best = 0;
+    int best_score = 0;
     for (const auto form : elements_named(tags, "form")) {
         const auto action = tags[form.begin].get("action").value_or(path);
         if (tags[form.begin].get("method") != "post" || action.substr(0, action.find_first_of("?#")) != path)
             continue;
-        if (const auto likeness = form_match_score(tags, form, sent); likeness > best) {
-            best = *likeness;
+        if (const auto score = form_match_score(tags, form, submitted); score > best_score) {
+            best_score = *score;
             out = form;
         }
     }
     return out;
 }
 
-void fill_control(tag_list& tags, std::size_t at, const escaped_fields& sent, bool has_file)
+void fill_control(tag_list& tags, std::size_t index, const escaped_fields& submitted, bool has_file)
 {
-    auto& tag = tags[at];
+    auto& tag = tags[index];
     const auto type = type_of_control(tag);
     if (type.empty() || type == "hidden" || type == "button" || type == "submit" || type == "file" ||
         type == "password" || tag.get("autocomplete") == "one-time-code")
         return;
-    const auto found = sent.find(*tag.get("name"));
+    const auto found = submitted.find(*tag.get("name"));
     if (type == "checkbox" || type == "radio")
         tag.set_boolean_attribute(
-            "checked", found != sent.end() && found->second == tag.get("value").value_or("on"));
-    else if (found == sent.end())
+            "checked", found != submitted.end() && found->second == tag.get("value").value_or("on"));
+    else if (found == submitted.end())
         return;
     else if (type == "select") {
-        for (auto i = at, end = end_of_element(tags, at); i < end; ++i)
+        for (auto i = index, end = end_of_element(tags, index); i < end; ++i)
             if (tags[i].name == "option")
                 tags[i].set_boolean_attribute(
                     "selected", tags[i].get("value").value_or(tags[i].text) == found->second);
@@ -137,26 +137,26 @@ void move_error_to_control(tag_list& tags, tag_range form, std::optional<std::si
     const auto is_error = [](const html_tag& t) {
         return t.get("class") == "error" && t.get("role") == "alert";
     };
-    const auto at = static_cast<std::size_t>(std::ranges::find_if(tags, is_error) - tags.begin());
-    if (at == tags.size() || (!control && form.contains(at)))
+    const auto index = static_cast<std::size_t>(std::ranges::find_if(tags, is_error) - tags.begin());
+    if (index == tags.size() || (!control && form.contains(index)))
         return;
-    const auto id = tags[at].get("id").value_or("form-error");
-    tags[at].set_attribute("id", id);
+    const auto id = tags[index].get("id").value_or("form-error");
+    tags[index].set_attribute("id", id);
     if (!control) { // the browser scrolls to what has the focus
-        tags[at].set_attribute("tabindex", "-1");
-        tags[at].set_boolean_attribute("autofocus", true);
+        tags[index].set_attribute("tabindex", "-1");
+        tags[index].set_boolean_attribute("autofocus", true);
     }
     std::string error;
-    for (auto i = at, end = end_of_element(tags, at); i <= end; ++i) {
+    for (auto i = index, end = end_of_element(tags, index); i <= end; ++i) {
         error += std::exchange(tags[i].source, "");
         if (i < end)
             error += std::exchange(tags[i].text, "");
     }
     auto before = control.value_or(form.begin + 1);
     for (const auto* wrapper : {"label", "p"})
-        for (const auto around : elements_named(tags, wrapper))
-            if (around.contains(before))
-                before = around.begin;
+        for (const auto element : elements_named(tags, wrapper))
+            if (element.contains(before))
+                before = element.begin;
     tags[before - 1].text += error;
     if (!control)
         return;
@@ -208,18 +208,18 @@ submitted_fields read_submitted_fields(const http::request& request)
     return out;
 }
 
-std::string refill_form(std::string_view html, const submitted_fields& sent, std::string_view field)
+std::string refill_form(std::string_view html, const submitted_fields& submitted, std::string_view field)
 {
     escaped_fields escaped;
-    for (const auto& [name, text] : sent.texts)
+    for (const auto& [name, text] : submitted.texts)
         escaped.emplace(escaped_for_refill(name), escaped_for_refill(text));
     auto tags = split_tags(html);
-    const auto form = find_sent_form(tags, escaped_for_refill(sent.path), escaped);
+    const auto form = find_sent_form(tags, escaped_for_refill(submitted.path), escaped);
     if (!form)
         return std::string(html);
     bool marks_itself = false;
     for (auto i = form->begin; i < form->end; ++i) {
-        fill_control(tags, i, escaped, sent.has_file);
+        fill_control(tags, i, escaped, submitted.has_file);
         marks_itself = marks_itself || tags[i].get("aria-invalid");
     }
     const auto control = find_control(tags, *form, escaped_for_refill(field));

@@ -6,13 +6,13 @@
 
 namespace coursegate::site {
 
-void require_free_access(const visitor& who, std::int64_t course_id, const std::string& field)
+void require_free_access(const visitor& viewer, std::int64_t course_id, const std::string& field)
 {
     const bool has_shop = !slices::find_page_by_role(slices::page_role::shop).path.empty();
-    if (!has_shop || rights_of(who, right::free_access).can_edit(course_id))
+    if (!has_shop || rights_of(viewer, right::free_access).can_edit(course_id))
         return;
     throw validation_error(field,
-        texts::say(
+        texts::msg(
             "This change gives something away for free. Ask the course owner for the “Free access” permission."));
 }
 

@@ -77,9 +77,9 @@ async::task<http::response> run_catching_errors(http::request& request, const re
 }
 
 // The name of an unknown field is the sender's own text, and must not become a header.
-http::response with_refused_field(http::response reply, const visitor& who)
+http::response with_refused_field(http::response reply, const visitor& viewer)
 {
-    const auto& field = who.refused_field;
+    const auto& field = viewer.refused_field;
     if (!field.empty() && field.size() <= 100 &&
         field.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_-") == field.npos)
         reply.headers.set(refused_field_header, field);
@@ -87,35 +87,35 @@ http::response with_refused_field(http::response reply, const visitor& who)
 }
 
 // No page holds a file or a secret.
-bool can_resubmit_fields(const submitted_fields& sent)
+bool can_resubmit_fields(const submitted_fields& submitted)
 {
     const auto is_secret = [](const auto& field) {
         return field.first.ends_with("secret") || field.first.ends_with("key");
     };
-    return !sent.has_file && std::ranges::none_of(sent.texts, is_secret);
+    return !submitted.has_file && std::ranges::none_of(submitted.texts, is_secret);
 }
 
 // A form with one visible field. refill_form() fills that field and marks it.
-page_part form_for_field(
-    const request_error& error, const pages& site_pages, const visitor& who, const submitted_fields& sent)
+page_part form_for_field(const request_error& error, const pages& site_pages, const visitor& viewer,
+    const submitted_fields& submitted)
 {
     page_part out;
-    out.title = site_pages.text(who.language, say("No changes saved yet"));
+    out.title = site_pages.text(viewer.language, msg("No changes saved yet"));
     const auto add = [&](std::string_view before, std::string_view label) {
         out.body += before;
         append_html(out.body, label);
     };
     add("<section class=\"narrow\">\n<h1>", out.title);
-    add("</h1>\n<p class=\"error\" role=\"alert\">", record_form_error(site_pages, who, error).sentence);
-    add("</p>\n<form class=\"fields\" method=\"post\" action=\"", sent.path);
-    for (const auto& [name, text] : sent.texts)
+    add("</h1>\n<p class=\"error\" role=\"alert\">", record_form_error(site_pages, viewer, error).sentence);
+    add("</p>\n<form class=\"fields\" method=\"post\" action=\"", submitted.path);
+    for (const auto& [name, text] : submitted.texts)
         if (name != error.field()) {
             add("\">\n<input type=\"hidden\" name=\"", name);
             add("\" value=\"", text);
         }
-    add("\">\n<label for=\"again\">", field_label(site_pages, who.language, error.field()));
+    add("\">\n<label for=\"again\">", field_label(site_pages, viewer.language, error.field()));
     add("</label>\n<input id=\"again\" name=\"", error.field());
-    add("\">\n<button>", site_pages.text(who.language, say("Continue")));
+    add("\">\n<button>", site_pages.text(viewer.language, msg("Continue")));
     out.body += "</button>\n</form>\n</section>\n";
     return out;
 }
@@ -136,14 +136,14 @@ async::task<http::response> respond_with_json(http::request& request, response_f
 }
 
 async::task<http::response> respond_with_page(
-    http::request& request, const pages& site_pages, const visitor& who, response_factory make)
+    http::request& request, const pages& site_pages, const visitor& viewer, response_factory make)
 {
     try {
-        co_return with_refused_field(co_await make(), who);
+        co_return with_refused_field(co_await make(), viewer);
     }
     catch (const request_error& error) {
-        const auto why = make_error_view(error, site_pages, who, request);
-        co_return with_refused_field(to_response(why.page, why.status), who);
+        const auto view = make_error_view(error, site_pages, viewer, request);
+        co_return with_refused_field(to_response(view.page, view.status), viewer);
     }
     catch (const base::dependency_down& e) {
         request.log.warning("page request failed: dependency unavailable", {{"detail", e.what()}});
@@ -151,42 +151,42 @@ async::task<http::response> respond_with_page(
     catch (const async::busy& e) {
         request.log.warning("page request failed: dependency overloaded", {{"detail", e.what()}});
     }
-    auto away = to_response(site_pages.error_content(503, reader_of(who)), 503);
-    away.headers.set("Retry-After", "5");
-    co_return away;
+    auto response = to_response(site_pages.error_content(503, reader_of(viewer)), 503);
+    response.headers.set("Retry-After", "5");
+    co_return response;
 }
 
-error_view make_error_view(const request_error& error, const pages& site_pages, const reader& who)
+error_view make_error_view(const request_error& error, const pages& site_pages, const reader& viewer)
 {
     if (error.kind() == error_kind::not_found)
-        return {404, site_pages.error_content(404, who)};
+        return {404, site_pages.error_content(404, viewer)};
     if (error.slug() == slug::limit_reached)
-        return {409, site_pages.message_page(site_pages.text(who.language, say("Limit reached")),
-                         form_error_text(site_pages, who.language, error), "/dashboard", who)};
+        return {409, site_pages.message_page(site_pages.text(viewer.language, msg("Limit reached")),
+                         form_error_text(site_pages, viewer.language, error), "/dashboard", viewer)};
     if (error.kind() != error_kind::invalid)
-        return {403, site_pages.error_content(403, who)};
+        return {403, site_pages.error_content(403, viewer)};
     // Most pages with a form show the error themselves.
     if (error.field().empty())
-        return {400, site_pages.error_content(400, who)};
+        return {400, site_pages.error_content(400, viewer)};
     // This page has no form, so the sentence must name the field.
-    auto sentence = form_error_text(site_pages, who.language, error);
-    if (const auto label = field_label(site_pages, who.language, error.field());
+    auto sentence = form_error_text(site_pages, viewer.language, error);
+    if (const auto label = field_label(site_pages, viewer.language, error.field());
         label != error.field() && !sentence.starts_with(label))
         sentence = label + ": " + sentence;
-    return {400, site_pages.message_page(
-                     site_pages.text(who.language, say("Check your input")), sentence, home_path(who), who)};
+    return {400, site_pages.message_page(site_pages.text(viewer.language, msg("Check your input")), sentence,
+                     home_path(viewer), viewer)};
 }
 
 error_view make_error_view(
-    const request_error& error, const pages& site_pages, const visitor& who, const http::request& request)
+    const request_error& error, const pages& site_pages, const visitor& viewer, const http::request& request)
 {
     // Only a field with a label is one that people type.
-    const bool has_label = field_label(site_pages, who.language, error.field()) != error.field();
+    const bool has_label = field_label(site_pages, viewer.language, error.field()) != error.field();
     if (error.kind() == error_kind::invalid && has_label && request.path.starts_with("/admin/"))
-        if (const auto sent = read_submitted_fields(request);
-            sent.texts.contains(error.field()) && can_resubmit_fields(sent))
-            return {400, form_for_field(error, site_pages, who, sent)};
-    return make_error_view(error, site_pages, reader_of(who));
+        if (const auto submitted = read_submitted_fields(request);
+            submitted.texts.contains(error.field()) && can_resubmit_fields(submitted))
+            return {400, form_for_field(error, site_pages, viewer, submitted)};
+    return make_error_view(error, site_pages, reader_of(viewer));
 }
 
 } // namespace coursegate::site

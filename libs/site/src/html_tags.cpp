@@ -5,26 +5,26 @@
 namespace coursegate::site {
 namespace {
 
-// The first of `pending` at or after `at` that is not between double quotes; the size of `text` if there is none.
-std::size_t find_unquoted(std::string_view text, std::size_t at, std::string_view wanted)
+// The first of `characters` at or after `pos` that is not between double quotes; the size of `text` if there is none.
+std::size_t find_unquoted(std::string_view text, std::size_t pos, std::string_view characters)
 {
-    for (bool is_quoted = false; at < text.size(); ++at)
-        if (text[at] == '"')
+    for (bool is_quoted = false; pos < text.size(); ++pos)
+        if (text[pos] == '"')
             is_quoted = !is_quoted;
-        else if (!is_quoted && wanted.find(text[at]) != wanted.npos)
+        else if (!is_quoted && characters.find(text[pos]) != characters.npos)
             break;
-    return std::min(at, text.size());
+    return std::min(pos, text.size());
 }
 
 // ` name="value"` or ` name`, as a part of `source`; empty if the tag lacks the attribute.
 std::string_view find_attribute(std::string_view source, std::string_view name)
 {
-    for (auto at = find_unquoted(source, 0, " \n"); at < source.size();) {
-        const auto end = find_unquoted(source, at + 1, " \n>");
-        const auto one = source.substr(at + 1, end - at - 1);
-        if (one.substr(0, one.find('=')) == name)
-            return source.substr(at, end - at);
-        at = end;
+    for (auto pos = find_unquoted(source, 0, " \n"); pos < source.size();) {
+        const auto end = find_unquoted(source, pos + 1, " \n>");
+        const auto attribute = source.substr(pos + 1, end - pos - 1);
+        if (attribute.substr(0, attribute.find('=')) == name)
+            return source.substr(pos, end - pos);
+        pos = end;
     }
     return {};
 }
@@ -43,11 +43,11 @@ std::optional<std::string> html_tag::get(std::string_view attribute) const
 
 void html_tag::set_attribute(std::string_view attribute, std::string_view value)
 {
-    const auto written = " " + std::string(attribute) + "=\"" + std::string(value) + "\"";
+    const auto markup = " " + std::string(attribute) + "=\"" + std::string(value) + "\"";
     if (const auto found = find_attribute(source, attribute); !found.empty())
-        source.replace(static_cast<std::size_t>(found.data() - source.data()), found.size(), written);
+        source.replace(static_cast<std::size_t>(found.data() - source.data()), found.size(), markup);
     else
-        source.insert(source.size() - 1, written);
+        source.insert(source.size() - 1, markup);
 }
 
 void html_tag::set_boolean_attribute(std::string_view attribute, bool is_enabled)
@@ -81,12 +81,12 @@ std::string join_tags(const std::vector<html_tag>& tags)
     return out;
 }
 
-std::size_t end_of_element(const std::vector<html_tag>& tags, std::size_t at)
+std::size_t end_of_element(const std::vector<html_tag>& tags, std::size_t index)
 {
-    const auto& name = tags[at].name;
+    const auto& name = tags[index].name;
     const auto closing = "/" + name;
     int depth = 0;
-    for (auto i = at; i < tags.size(); ++i)
+    for (auto i = index; i < tags.size(); ++i)
         if (tags[i].name == name)
             ++depth;
         else if (tags[i].name == closing && --depth == 0)

@@ -25,7 +25,7 @@ struct html_tag
 std::vector<html_tag> split_tags(std::string_view html);
 std::string join_tags(const std::vector<html_tag>& tags);
 
-// The index of the tag that closes the one at `at`; the last index if none does.
-std::size_t end_of_element(const std::vector<html_tag>& tags, std::size_t at);
+// The index of the tag that closes the one at `index`; the last index if none does.
+std::size_t end_of_element(const std::vector<html_tag>& tags, std::size_t index);
 
 } // namespace coursegate::site

@@ -46,12 +46,12 @@ std::string table_of(const pqxx::row& row)
     return db::get<std::string>(row, "slice") + ".idempotency_keys";
 }
 
-constexpr std::string_view boxes_column = "response_ciphertext";
+constexpr std::string_view ciphertext_column = "response_ciphertext";
 
 stored_response load_stored_response(
     db::transaction& tx, const base::keyring& keys, const idempotent_call& call, const std::string& row)
 {
-    const auto found = tx.exec(select_response, call.who, call.key);
+    const auto found = tx.exec(select_response, call.principal, call.key);
     if (found.empty())
         throw std::runtime_error("idempotency key was deleted concurrently"); // purged: try again
     const auto& existing = found[0];
@@ -60,11 +60,11 @@ stored_response load_stored_response(
         throw request_error(error_kind::conflict, slug::idempotency_key_reused,
             "This idempotency key was already used for a different request. Use a new key.",
             "Idempotency-Key");
-    const auto box =
-        keys.decrypt({table_of(existing), boxes_column, row}, db::get_bytes(existing, "response_ciphertext"));
+    const auto plaintext = keys.decrypt(
+        {table_of(existing), ciphertext_column, row}, db::get_bytes(existing, "response_ciphertext"));
     stored_response out;
     out.status = db::get<int>(existing, "status");
-    out.body = box.value().expose();
+    out.body = plaintext.value().expose();
     out.replayed = true;
     return out;
 }
@@ -72,11 +72,12 @@ stored_response load_stored_response(
 // Refuses the new key. Deleting an old key instead would let its write happen twice.
 void require_storage_quota(db::transaction& tx, const idempotent_call& call)
 {
-    if (!call.who.starts_with("user/")) // the operator's token
+    if (!call.principal.starts_with("user/")) // the operator's token
         return;
-    if (db::get<std::int64_t>(tx.exec(select_stored_bytes, call.who)[0], "bytes") > max_stored_response_bytes)
+    if (db::get<std::int64_t>(tx.exec(select_stored_bytes, call.principal)[0], "bytes") >
+        max_stored_response_bytes)
         throw limit_reached("Idempotency-Key",
-            {std::string(texts::say(
+            {std::string(texts::msg(
                  "You have made too many changes in the last 24 hours. Try again later. Your earlier "
                  "changes are saved.")),
                 {}});
@@ -89,20 +90,21 @@ stored_response run_idempotent(db::transaction& tx, const base::keyring& keys,
 {
     if (!call)
         return work();
-    const auto row = call->who + "/" + call->key;
-    tx.exec(delete_expired_key, call->who, call->key);
+    const auto row = call->principal + "/" + call->key;
+    tx.exec(delete_expired_key, call->principal, call->key);
     const auto claimed =
-        tx.exec(claim_key, call->who, call->key, call->route, db::bytea_param(call->body_hash));
+        tx.exec(claim_key, call->principal, call->key, call->route, db::bytea_param(call->body_hash));
     if (claimed.empty())
         return load_stored_response(tx, keys, *call, row);
 
     require_storage_quota(tx, *call);
     auto out = work();
     if (out.status >= 400)
-        tx.exec(delete_key, call->who, call->key);
+        tx.exec(delete_key, call->principal, call->key);
     else
-        tx.exec(save_response, call->who, call->key, out.status,
-            db::bytea_param(keys.encrypt({table_of(claimed[0]), boxes_column, row}, base::secret(out.body))));
+        tx.exec(save_response, call->principal, call->key, out.status,
+            db::bytea_param(
+                keys.encrypt({table_of(claimed[0]), ciphertext_column, row}, base::secret(out.body))));
     return out;
 }
 
@@ -112,7 +114,7 @@ std::optional<idempotent_call> idempotent_call_of(const http::request& request, 
     if (!key || request.method == "GET" || request.method == "HEAD")
         return std::nullopt;
     idempotent_call out;
-    out.who = by.who;
+    out.principal = by.principal;
     out.key = validate_key(*key, "Idempotency-Key", 200);
     out.route = request.method + " " + request.path;
     out.body_hash = base::sha256(request.target + "\n" + request.body);
@@ -142,12 +144,12 @@ http::response to_response(const stored_response& stored)
 async::task<http::response> idempotent_write(db::pool& db, const base::keyring& keys,
     const http::request& request, const actor& by, std::function<stored_response(db::transaction&)> work)
 {
-    const auto once_only = idempotent_call_of(request, by);
-    const auto done = co_await db.transact([&](db::transaction& tx) {
+    const auto call = idempotent_call_of(request, by);
+    const auto response = co_await db.transact([&](db::transaction& tx) {
         const std::function<stored_response()> now = [&] { return work(tx); };
-        return run_idempotent(tx, keys, once_only, now);
+        return run_idempotent(tx, keys, call, now);
     });
-    co_return to_response(done);
+    co_return to_response(response);
 }
 
 int purge_idempotency_keys(db::transaction& tx, int limit)

@@ -47,7 +47,7 @@ struct upload_service final : boost::asio::execution_context::service
 
     std::shared_ptr<upload_queue> queue_of(const base::uuid& user_id)
     {
-        std::erase_if(queues, [](const auto& one) { return one.second.expired(); });
+        std::erase_if(queues, [](const auto& entry) { return entry.second.expired(); });
         auto queue = queues[user_id].lock();
         if (!queue)
             queues[user_id] = queue = std::make_shared<upload_queue>();
@@ -83,23 +83,23 @@ async::task<std::invoke_result_t<F&>> run_in_upload_turn(base::uuid user_id, F w
 
 request_error image_refusal(const char* field, std::error_code reason, std::string_view file)
 {
-    using texts::say;
+    using texts::msg;
     if (reason == images::errc::too_large)
         return validation_error(field,
-            say("The image has more than 50 megapixels, or a side of more than 65,500 pixels. Save a smaller copy."));
+            msg("The image has more than 50 megapixels, or a side of more than 65,500 pixels. Save a smaller copy."));
     if (reason == images::errc::needs_too_much_memory)
         return validation_error(field,
-            say("The image is too large for its format. Save it as a standard (not progressive) JPEG or as PNG, or reduce it to 3,000 pixels on the longer side."));
+            msg("The image is too large for its format. Save it as a standard (not progressive) JPEG or as PNG, or reduce it to 3,000 pixels on the longer side."));
     if (reason == images::errc::broken)
         return validation_error(
-            field, say("The image file is damaged or incomplete. Save it again, or select another one."));
+            field, msg("The image file is damaged or incomplete. Save it again, or select another one."));
     if (reason == images::errc::unusual_jpeg)
         return validation_error(field,
-            say("This JPEG has an unusual encoding or too many progressive scans. Save it as a standard JPEG."));
+            msg("This JPEG has an unusual encoding or too many progressive scans. Save it as a standard JPEG."));
     if (const std::string format(images::unsupported_format_of(file)); !format.empty())
         return validation_error(field,
-            say("{format} files are not supported. Save the image as JPEG or PNG."), {{"format", format}});
-    return validation_error(field, say("Select a JPEG, PNG or WebP image."));
+            msg("{format} files are not supported. Save the image as JPEG or PNG."), {{"format", format}});
+    return validation_error(field, msg("Select a JPEG, PNG or WebP image."));
 }
 
 // The longest string of a JSON text, without its quotes.
@@ -122,8 +122,8 @@ std::string_view longest_json_string(std::string_view json)
 // Some encoders escape each "+" or "/". Other escapes keep their backslash, which is not Base64.
 void unescape_base64(std::string& text)
 {
-    char* to = text.data();
-    for (const char *from = to, *end = to + text.size(); from < end; ++from) {
+    char* write_pos = text.data();
+    for (const char *from = write_pos, *end = write_pos + text.size(); from < end; ++from) {
         char c = *from;
         if (c == '\\' && from[1] == '/')
             c = *++from;
@@ -132,9 +132,9 @@ void unescape_base64(std::string& text)
             c = is_hex ? c : '\\';
             from += 5;
         }
-        *to++ = c;
+        *write_pos++ = c;
     }
-    text.resize(static_cast<std::size_t>(to - text.data()));
+    text.resize(static_cast<std::size_t>(write_pos - text.data()));
 }
 
 // The large body limit is for the image alone: 32 MB of small JSON values would take a gigabyte. The parser would also
@@ -155,8 +155,8 @@ image_body parse_image_body(std::string body, const char* field)
     if (std::ranges::count(rest.body, ',') > max_commas)
         throw invalid({}, too_much);
     image_body out{body_reader(rest)};
-    const auto sent = out.fields.nullable_text(field);
-    auto base64 = sent && *sent ? **sent : std::string();
+    const auto encoded = out.fields.nullable_text(field);
+    auto base64 = encoded && *encoded ? **encoded : std::string();
     if (is_large) {
         if (base64 != placeholder)
             throw invalid({}, too_much);
@@ -166,7 +166,7 @@ image_body parse_image_body(std::string body, const char* field)
     auto file = base::from_base64(base64);
     if (!file.has_value())
         throw invalid(field, "Must be a Base64-encoded JPEG, PNG or WebP image.");
-    if (sent)
+    if (encoded)
         out.file = std::move(*file);
     return out;
 }
@@ -176,7 +176,7 @@ image_body parse_image_body(std::string body, const char* field)
 async::task<std::string> reencode_image(base::uuid user_id, image_field field, std::string file)
 {
     if (file.size() > max_image_file_bytes)
-        throw validation_error(field.name, texts::say("The image is larger than 25 MB."));
+        throw validation_error(field.name, texts::msg("The image is larger than 25 MB."));
     auto work = [field, file = std::move(file)] {
         const auto image = images::decode(file, field.limits);
         if (!image.has_value())

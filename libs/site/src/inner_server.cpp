@@ -37,8 +37,8 @@ public:
     {
         if (!thread_) {
             // web-gateway's budget admits fewer long bodies at a time than may wait here.
-            const async::thread_pool_settings one{"hashing-bodies", 1, 4096, true};
-            thread_.emplace(one);
+            const async::thread_pool_settings single_thread{"hashing-bodies", 1, 4096, true};
+            thread_.emplace(single_thread);
         }
         auto work = [&body] { return base::sha256(body); };
         co_return co_await thread_->run(work);
@@ -68,17 +68,17 @@ async::task<http::admission> admit_gateway(
 }
 
 // The handler of "OPTIONS <path>" beside a route of `providers`: 204 for a valid secret in the URL, else 404.
-route_handler secret_check_handler(const inner_route& of)
+route_handler secret_check_handler(const inner_route& route)
 {
-    return
-        [knows = of.has_valid_secret](http::request& request, const visitor&) -> async::task<http::response> {
-            bool is_known = false;
-            if (knows)
-                is_known = co_await knows(request);
-            http::response out;
-            out.status = is_known ? 204 : 404;
-            co_return out;
-        };
+    return [check_secret = route.has_valid_secret](
+               http::request& request, const visitor&) -> async::task<http::response> {
+        bool is_known = false;
+        if (check_secret)
+            is_known = co_await check_secret(request);
+        http::response out;
+        out.status = is_known ? 204 : 404;
+        co_return out;
+    };
 }
 
 async::task<http::response> serve_route(const served_route& served, http::request& request)
@@ -86,10 +86,11 @@ async::task<http::response> serve_route(const served_route& served, http::reques
     std::string body_hash;
     if (request.body.size() > body_hashing::max_inline_hash_bytes)
         body_hash = co_await served.hashing->hash_body(request.body);
-    signed_request asked{request.method, request.target, request.body, signed_headers(request.headers)};
-    asked.body_hash = body_hash;
+    signed_request signed_parts{
+        request.method, request.target, request.body, signed_headers(request.headers)};
+    signed_parts.body_hash = body_hash;
     const auto header = request.headers.get(caller_header).value_or("");
-    const auto by = read_caller(served.token, asked, header);
+    const auto by = read_caller(served.token, signed_parts, header);
     if (!by) {
         request.log.warning("request rejected: caller is not web-gateway, or GATEWAY_TOKEN does not match");
         co_return http::response::error(
@@ -102,45 +103,46 @@ async::task<http::response> serve_route(const served_route& served, http::reques
     }
     request.remote_address = by->address;
     request.request_id = by->request_id;
-    const response_factory make = [&] { return served.handler(request, by->who); };
+    const response_factory make = [&] { return served.handler(request, by->viewer); };
     if (served.is_api_route)
         co_return co_await respond_with_json(request, make);
-    co_return co_await respond_with_page(request, served.templates, by->who, make);
+    co_return co_await respond_with_page(request, served.templates, by->viewer, make);
 }
 
 std::vector<http::route> routes_of(const slices::slice& declared, const inner_settings& options,
     const pages& site_pages, std::vector<inner_route> table)
 {
-    if (const auto wrong = route_mismatches(declared, table); !wrong.empty())
+    if (const auto mismatches = route_mismatches(declared, table); !mismatches.empty())
         throw std::logic_error(
-            "the routes of " + declared.service + " do not match its slice.json:\n" + wrong);
+            "the routes of " + declared.service + " do not match its slice.json:\n" + mismatches);
     const auto replays = std::make_shared<replay_guard>();
     std::vector<http::route> out;
     const auto hashing = std::make_shared<body_hashing>();
     std::set<std::string> checked_paths;
-    for (auto& one : table) {
+    for (auto& entry : table) {
         const auto& declared_route = *std::find_if(
             declared.routes.begin(), declared.routes.end(), [&](const slices::route& candidate) {
-                return candidate.path == one.path &&
-                       (one.method == "OPTIONS" ? needs_upload_check(candidate)
-                                                : candidate.method == one.method);
+                return candidate.path == entry.path &&
+                       (entry.method == "OPTIONS" ? needs_upload_check(candidate)
+                                                  : candidate.method == entry.method);
             });
         const auto shared = std::make_shared<served_route>(served_route{
-            site_pages, options.token, std::move(one.handler), is_api_route(declared_route), replays});
+            site_pages, options.token, std::move(entry.handler), is_api_route(declared_route), replays});
         shared->hashing = hashing;
         http::route handled;
-        handled.method = one.method;
-        handled.pattern = one.path;
+        handled.method = entry.method;
+        handled.pattern = entry.path;
         handled.handler = [shared](http::request& request) { return serve_route(*shared, request); };
         handled.body_limit = declared_route.body_limit;
         handled.admit = [shared](http::request& request, std::size_t bytes) {
             return admit_gateway(*shared, request, bytes);
         };
         out.push_back(std::move(handled));
-        if (declared_route.open_to == slices::audience::providers && checked_paths.insert(one.path).second) {
+        if (declared_route.open_to == slices::audience::providers && checked_paths.insert(entry.path).second)
+        {
             const auto check = std::make_shared<served_route>(*shared);
-            check->handler = secret_check_handler(one);
-            out.push_back({"OPTIONS", one.path,
+            check->handler = secret_check_handler(entry);
+            out.push_back({"OPTIONS", entry.path,
                 [check](http::request& request) { return serve_route(*check, request); },
                 http::unchecked_body});
         }
@@ -189,12 +191,12 @@ std::string route_mismatches(const slices::slice& declared, const std::vector<in
     for (const auto& r : table)
         served.insert(r.method + " " + r.path);
     std::string out;
-    for (const auto& one : declared_routes)
-        if (!served.contains(one))
-            out += one + " is declared but not served\n";
-    for (const auto& one : served)
-        if (!declared_routes.contains(one))
-            out += one + " is served but not declared\n";
+    for (const auto& endpoint : declared_routes)
+        if (!served.contains(endpoint))
+            out += endpoint + " is declared but not served\n";
+    for (const auto& endpoint : served)
+        if (!declared_routes.contains(endpoint))
+            out += endpoint + " is served but not declared\n";
     return out;
 }
 
@@ -206,9 +208,9 @@ inner_server::inner_server(runtime::slice_daemon& daemon, inner_settings options
     daemon.run_periodically(
         std::chrono::hours(1), "purge-idempotency-keys", [&db = daemon.database()]() -> async::task<void> {
             auto forget = [](db::transaction& tx) { return purge_idempotency_keys(tx, purge_batch_size); };
-            int forgotten = purge_batch_size;
-            while (forgotten == purge_batch_size)
-                forgotten = co_await db.transact(forget);
+            int purged = purge_batch_size;
+            while (purged == purge_batch_size)
+                purged = co_await db.transact(forget);
         });
 }
 

@@ -23,11 +23,11 @@ std::string validate_markdown(std::string_view text, const std::string& field, s
         throw invalid(field, "Must be valid UTF-8 text.");
     auto out = input::clean_lines(text);
     if (utf8_length(out) > limit)
-        throw validation_error(field, texts::say("This text is too long. The limit is {max} characters."),
+        throw validation_error(field, texts::msg("This text is too long. The limit is {max} characters."),
             {{"max", std::to_string(limit)}});
     if (std::ranges::count_if(out, [](char c) { return c == '[' || c == '<' || c == '>'; }) > max_brackets)
         throw validation_error(field,
-            texts::say("This text has too many brackets. Use at most {max} of “[”, “<” and “>” in total."),
+            texts::msg("This text has too many brackets. Use at most {max} of “[”, “<” and “>” in total."),
             {{"max", std::to_string(max_brackets)}});
     return out;
 }

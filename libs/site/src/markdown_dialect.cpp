@@ -33,21 +33,21 @@ struct source_line
     std::size_t start = std::min(text.find_first_not_of(U" \t"), text.size());
     std::size_t number_end = text.find_first_not_of(U"0123456789", start);
 
-    char32_t operator[](std::size_t at) const { return at < text.size() ? text[at] : U' '; }
+    char32_t operator[](std::size_t pos) const { return pos < text.size() ? text[pos] : U' '; }
 
     // Whether `marker` could begin a heading, a quotation or a list item at this place.
-    bool begins_block(std::size_t at, char32_t marker) const
+    bool begins_block(std::size_t pos, char32_t marker) const
     {
-        return at == start ? is_among(marker, block_markers) : at == number_end && is_among(marker, U".)");
+        return pos == start ? is_among(marker, block_markers) : pos == number_end && is_among(marker, U".)");
     }
     bool is_list_item() const
     {
         return is_among((*this)[number_end], number_end == start ? U"-+*" : U".)") &&
                (*this)[number_end + 1] == U' ';
     }
-    bool has_url_at(std::size_t at) const
+    bool has_url_at(std::size_t pos) const
     {
-        std::u32string scheme(text.substr(at, 8));
+        std::u32string scheme(text.substr(pos, 8));
         std::ranges::transform(scheme, scheme.begin(), input::lower_case);
         return scheme == U"https://" || scheme.starts_with(U"http://") || scheme.starts_with(U"mailto:");
     }
@@ -66,58 +66,58 @@ bool are_literal_asterisks(char32_t before, char32_t after)
 }
 
 // For one asterisk that repeats what precedes it: ^.*, a.*b and 'a'*3. In "*Done.*" it is markup.
-bool is_repetition(const source_line& line, std::size_t at)
+bool is_repetition(const source_line& line, std::size_t pos)
 {
-    if (line[at - 1] == U'.')
-        return is_among(line[at - 2], U" (^*/") || is_word_character(line[at + 1]);
-    return is_among(line[at - 1], U"'\"") && !is_among(line[at - 2], U" (") &&
-           is_word_character(line[at + 1]);
+    if (line[pos - 1] == U'.')
+        return is_among(line[pos - 2], U" (^*/") || is_word_character(line[pos + 1]);
+    return is_among(line[pos - 1], U"'\"") && !is_among(line[pos - 2], U" (") &&
+           is_word_character(line[pos + 1]);
 }
 
 // A backslash escapes only what could be markup, so that paths and regular expressions keep theirs.
-bool is_escape(const source_line& line, std::size_t at)
+bool is_escape(const source_line& line, std::size_t pos)
 {
-    const bool is_shrug = line[at - 1] == U'¯' && line[at + 1] == U'_';
-    return line[at] == U'\\' && !is_shrug &&
-           (is_among(line[at + 1], inline_markers) || line.begins_block(at, line[at + 1]) ||
-               (line[at + 1] == U'<' && line.has_url_at(at + 2)));
+    const bool is_shrug = line[pos - 1] == U'¯' && line[pos + 1] == U'_';
+    return line[pos] == U'\\' && !is_shrug &&
+           (is_among(line[pos + 1], inline_markers) || line.begins_block(pos, line[pos + 1]) ||
+               (line[pos + 1] == U'<' && line.has_url_at(pos + 2)));
 }
 
-bool is_literal_at(const source_line& line, std::size_t at)
+bool is_literal_at(const source_line& line, std::size_t pos)
 {
-    switch (line[at]) {
+    switch (line[pos]) {
     case U'<':
-        return !line.has_url_at(at + 1);
+        return !line.has_url_at(pos + 1);
     case U'>': // Python's prompt, or ">= 5"
-        return at == line.start && line[at + 1] != U' ';
+        return pos == line.start && line[pos + 1] != U' ';
     case U'(': // handlers[0](event)
-        return line[at - 1] == U']' && !line.has_url_at(at + 1) &&
-               !line.text.substr(at).starts_with(U"({{link}})");
+        return line[pos - 1] == U']' && !line.has_url_at(pos + 1) &&
+               !line.text.substr(pos).starts_with(U"({{link}})");
     case U':': // "[1]: source" would define a link, and vanish
-        return line[at - 1] == U']';
+        return line[pos - 1] == U']';
     case U'!': // "Join![Here](…)" has no image
-        return line[at + 1] == U'[' && is_word_character(line[at - 1]);
+        return line[pos + 1] == U'[' && is_word_character(line[pos - 1]);
     default: // with masked braces, a placeholder can be emphasized wherever a word can
-        return is_among(line[at], U"_&\\{}");
+        return is_among(line[pos], U"_&\\{}");
     }
 }
 
 void append_masked_line(std::u32string& out, const source_line& line, bool keeps_indentation)
 {
-    for (std::size_t at = 0, length = 1; at < line.text.size(); at += length) {
+    for (std::size_t pos = 0, length = 1; pos < line.text.size(); pos += length) {
         bool is_literal = false;
         length = 1;
-        if (is_escape(line, at))
+        if (is_escape(line, pos))
             length = 2;
-        else if (line[at] == U'*') {
-            while (line[at + length] == U'*' && line[at + length + 1] != U'\uFE0F')
+        else if (line[pos] == U'*') {
+            while (line[pos + length] == U'*' && line[pos + length + 1] != U'\uFE0F')
                 ++length;
-            is_literal = are_literal_asterisks(line[at - 1], line[at + length]) ||
-                         (length == 1 && is_repetition(line, at));
+            is_literal = are_literal_asterisks(line[pos - 1], line[pos + length]) ||
+                         (length == 1 && is_repetition(line, pos));
         }
         else
-            is_literal = at < line.start ? keeps_indentation : is_literal_at(line, at);
-        for (const auto c : line.text.substr(at, length))
+            is_literal = pos < line.start ? keeps_indentation : is_literal_at(line, pos);
+        for (const auto c : line.text.substr(pos, length))
             out += is_literal ? static_cast<char32_t>(first_mask + c) : is_mask(c) ? U'\uFFFD' : c;
     }
 }

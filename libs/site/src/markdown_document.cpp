@@ -33,12 +33,12 @@ markdown_document::markdown_document(std::string_view text)
 
 std::vector<cmark_node*> markdown_document::nodes() const
 {
-    const std::unique_ptr<cmark_iter, decltype(&cmark_iter_free)> walk(
+    const std::unique_ptr<cmark_iter, decltype(&cmark_iter_free)> iterator(
         cmark_iter_new(root()), cmark_iter_free);
     std::vector<cmark_node*> out;
-    while (cmark_iter_next(walk.get()) != CMARK_EVENT_DONE)
-        if (cmark_iter_get_event_type(walk.get()) == CMARK_EVENT_ENTER)
-            out.push_back(cmark_iter_get_node(walk.get()));
+    while (cmark_iter_next(iterator.get()) != CMARK_EVENT_DONE)
+        if (cmark_iter_get_event_type(iterator.get()) == CMARK_EVENT_ENTER)
+            out.push_back(cmark_iter_get_node(iterator.get()));
     return out;
 }
 
@@ -69,19 +69,19 @@ void markdown_document::keep_typed_numbers(cmark_node* list) const
     for (auto* item = cmark_node_first_child(list); item != nullptr;) {
         auto* const next = cmark_node_next(item);
         const auto marker = marker_of(item);
-        int typed = expected;
-        std::from_chars(marker.data(), marker.data() + marker.size(), typed);
-        if (typed != expected) {
+        int typed_number = expected;
+        std::from_chars(marker.data(), marker.data() + marker.size(), typed_number);
+        if (typed_number != expected) {
             auto* const rest = cmark_node_new(CMARK_NODE_LIST);
             cmark_node_set_list_type(rest, CMARK_ORDERED_LIST);
-            cmark_node_set_list_start(rest, typed);
+            cmark_node_set_list_start(rest, typed_number);
             cmark_node_set_list_tight(rest, cmark_node_get_list_tight(list));
             cmark_node_insert_after(current, rest);
             current = rest;
         }
         if (current != list)
             cmark_node_append_child(current, item);
-        expected = typed + 1;
+        expected = typed_number + 1;
         item = next;
     }
 }

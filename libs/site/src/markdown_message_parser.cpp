@@ -20,8 +20,9 @@ std::string_view leading_placeholder(std::string_view text)
     if (end == text.npos)
         return {};
     const auto name = input::to_code_points(base::trimmed(text.substr(2, end - 2)));
-    const auto fits = [](char32_t c) { return input::is_letter(c) || c == U'_'; };
-    return !name.empty() && std::ranges::all_of(name, fits) ? text.substr(0, end + 2) : std::string_view();
+    const auto is_name_char = [](char32_t c) { return input::is_letter(c) || c == U'_'; };
+    return !name.empty() && std::ranges::all_of(name, is_name_char) ? text.substr(0, end + 2)
+                                                                    : std::string_view();
 }
 
 // Collects the lines while cmark's iterator walks the tree. Recursion would let a deeply nested text fill the stack.
@@ -32,11 +33,11 @@ public:
 
     std::vector<text_line> collect() &&
     {
-        const std::unique_ptr<cmark_iter, decltype(&cmark_iter_free)> walk(
+        const std::unique_ptr<cmark_iter, decltype(&cmark_iter_free)> iterator(
             cmark_iter_new(document_.root()), cmark_iter_free);
-        while (cmark_iter_next(walk.get()) != CMARK_EVENT_DONE) {
-            auto* const node = cmark_iter_get_node(walk.get());
-            const bool enters = cmark_iter_get_event_type(walk.get()) == CMARK_EVENT_ENTER;
+        while (cmark_iter_next(iterator.get()) != CMARK_EVENT_DONE) {
+            auto* const node = cmark_iter_get_node(iterator.get());
+            const bool enters = cmark_iter_get_event_type(iterator.get()) == CMARK_EVENT_ENTER;
             if (enters)
                 add_content(node);
             change_style(node, enters ? 1 : -1);
@@ -132,10 +133,10 @@ private:
 
 } // namespace
 
-text_line split_placeholders(const text_span& whole)
+text_line split_placeholders(const text_span& source)
 {
-    const std::string_view text = whole.text;
-    auto span = whole;
+    const std::string_view text = source.text;
+    auto span = source;
     text_line out;
     const auto add = [&](std::string_view piece, std::string_view name) {
         span.text = piece;
@@ -143,14 +144,14 @@ text_line split_placeholders(const text_span& whole)
         if (!piece.empty())
             out.push_back(span);
     };
-    std::size_t done = 0;
-    for (auto at = text.find("{{"); at != text.npos; at = text.find("{{", at + 1))
-        if (const auto found = leading_placeholder(text.substr(at)); !found.empty()) {
-            add(text.substr(done, at - done), "");
+    std::size_t consumed = 0;
+    for (auto pos = text.find("{{"); pos != text.npos; pos = text.find("{{", pos + 1))
+        if (const auto found = leading_placeholder(text.substr(pos)); !found.empty()) {
+            add(text.substr(consumed, pos - consumed), "");
             add(found, base::trimmed(found, "{} \t"));
-            done = at + found.size();
+            consumed = pos + found.size();
         }
-    add(text.substr(done), "");
+    add(text.substr(consumed), "");
     return out;
 }
 

@@ -12,12 +12,12 @@ namespace {
 std::string escaped_for_telegram(std::string_view text)
 {
     std::string out;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        const char c = text[at];
-        if (const auto mark = base::bidi_control_length(text, at))
-            at += mark - 1;
+    for (std::size_t pos = 0; pos < text.size(); ++pos) {
+        const char c = text[pos];
+        if (const auto mark = base::bidi_control_length(text, pos))
+            pos += mark - 1;
         else
-            out += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : text.substr(at, 1);
+            out += c == '&' ? "&amp;" : c == '<' ? "&lt;" : c == '>' ? "&gt;" : text.substr(pos, 1);
     }
     return out;
 }
@@ -30,14 +30,14 @@ public:
     {
         if (span.url != url_)
             change_link(span.url);
-        const auto wanted = tags_of(span);
-        while (std::ranges::mismatch(open_, wanted).in1 != open_.end()) {
+        const auto span_tags = tags_of(span);
+        while (std::ranges::mismatch(open_, span_tags).in1 != open_.end()) {
             out_.html += "</" + open_.back().substr(0, open_.back().find(' ')) + ">";
             open_.pop_back();
         }
         out_.html += line_break;
-        while (open_.size() < wanted.size())
-            out_.html += "<" + open_.emplace_back(wanted[open_.size()]) + ">";
+        while (open_.size() < span_tags.size())
+            out_.html += "<" + open_.emplace_back(span_tags[open_.size()]) + ">";
         out_.html += escaped_for_telegram(span.text);
         out_.plain.append(line_break).append(span.text);
         label_ += span.text;

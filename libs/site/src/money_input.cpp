@@ -45,10 +45,10 @@ std::string without_currency(std::string_view text, currency denomination)
         return word.empty() ||
                currency_names(denomination).find(" " + std::string(word) + " ") != std::string_view::npos;
     };
-    const std::string_view whole = all;
-    const bool fits =
-        is_name(base::trimmed(whole.substr(0, from))) && is_name(base::trimmed(whole.substr(to), " ."));
-    return fits ? all.substr(from, to - from) : std::string(text);
+    const std::string_view folded = all;
+    const bool has_only_currency =
+        is_name(base::trimmed(folded.substr(0, from))) && is_name(base::trimmed(folded.substr(to), " ."));
+    return has_only_currency ? all.substr(from, to - from) : std::string(text);
 }
 
 } // namespace
@@ -61,7 +61,7 @@ money_input parse_money_input(std::string_view text, currency denomination, cons
     const auto amount = parse_money(read.value->decimal, denomination);
     if (!amount)
         throw validation_error(field,
-            texts::say("“{typed}” is not a valid amount. Enter a number, such as 1500 or 1500.50."),
+            texts::msg("“{typed}” is not a valid amount. Enter a number, such as 1500 or 1500.50."),
             {{"typed", std::string(text)}});
     return {*amount, read.value->is_guessed};
 }

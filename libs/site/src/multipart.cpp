@@ -17,21 +17,21 @@ constexpr std::size_t max_boundary_length = 70; // RFC 2046 5.1.1
 constexpr std::size_t max_part_header_bytes = 8 << 10;
 constexpr std::size_t max_form_text_bytes = 6 << 20;
 
-request_error malformed_multipart_error(const char* what)
+request_error malformed_multipart_error(const char* problem)
 {
-    return invalid({}, std::string("Malformed form data: ") + what + ".");
+    return invalid({}, std::string("Malformed form data: ") + problem + ".");
 }
 
 // The value of `name=…` behind a semicolon, with or without quotes.
 std::optional<std::string> find_header_parameter(std::string_view header, std::string_view name)
 {
     const auto plain = base::to_lower(header);
-    for (auto at = plain.find(';'); at != plain.npos; at = plain.find(';', at)) {
-        at = plain.find_first_not_of(" \t", at + 1);
-        if (at == plain.npos || plain.compare(at, name.size(), name) != 0 ||
-            at + name.size() >= plain.size() || plain[at + name.size()] != '=')
+    for (auto pos = plain.find(';'); pos != plain.npos; pos = plain.find(';', pos)) {
+        pos = plain.find_first_not_of(" \t", pos + 1);
+        if (pos == plain.npos || plain.compare(pos, name.size(), name) != 0 ||
+            pos + name.size() >= plain.size() || plain[pos + name.size()] != '=')
             continue;
-        auto value = header.substr(at + name.size() + 1);
+        auto value = header.substr(pos + name.size() + 1);
         if (value.starts_with('"')) {
             const auto end = value.find('"', 1);
             if (end == value.npos)
@@ -110,8 +110,8 @@ multipart multipart::parse(std::string_view content_type, std::string_view body)
         const auto from = std::min(head_end + 4, end);
         if (out.parts_.size() == max_parts)
             throw malformed_multipart_error("too many parts");
-        part one{body.substr(from, end - from), parse_file_name(disposition)};
-        if (!out.parts_.emplace(name, std::move(one)).second)
+        part parsed{body.substr(from, end - from), parse_file_name(disposition)};
+        if (!out.parts_.emplace(name, std::move(parsed)).second)
             throw malformed_multipart_error("duplicate field");
         body.remove_prefix(end + next_mark.size());
     }
@@ -121,8 +121,8 @@ multipart multipart::parse(std::string_view content_type, std::string_view body)
 std::vector<std::string> multipart::names() const
 {
     std::vector<std::string> out;
-    for (const auto& one : parts_)
-        out.push_back(one.first);
+    for (const auto& entry : parts_)
+        out.push_back(entry.first);
     return out;
 }
 

@@ -63,27 +63,28 @@ mustache::value from_json_value(const nlohmann::json& json)
     return &json;
 }
 
-mustache::value find_member(const mustache::value& of, std::string_view name)
+mustache::value find_member(const mustache::value& object, std::string_view name)
 {
-    if (const auto* all = std::get_if<const mustache::fields*>(&of))
+    if (const auto* all = std::get_if<const mustache::fields*>(&object))
         return (*all)->find(name);
-    if (const auto* json = std::get_if<const nlohmann::json*>(&of); json != nullptr && (*json)->is_object())
+    if (const auto* json = std::get_if<const nlohmann::json*>(&object);
+        json != nullptr && (*json)->is_object())
         if (const auto found = (*json)->find(name); found != (*json)->end())
             return from_json_value(*found);
     return {};
 }
 
 // A JSON member that is present but null ends the lookup: no other scope is searched.
-bool has_null_member(const mustache::value& of, std::string_view name)
+bool has_null_member(const mustache::value& object, std::string_view name)
 {
-    const auto* json = std::get_if<const nlohmann::json*>(&of);
+    const auto* json = std::get_if<const nlohmann::json*>(&object);
     return json != nullptr && (*json)->is_object() && (*json)->contains(name);
 }
 
 bool is_falsy(const mustache::value& content)
 {
-    if (const auto* yes = std::get_if<bool>(&content))
-        return !*yes;
+    if (const auto* flag = std::get_if<bool>(&content))
+        return !*flag;
     if (const auto* text = std::get_if<std::string_view>(&content))
         return text->empty();
     if (const auto* json = std::get_if<const nlohmann::json*>(&content))
@@ -97,7 +98,7 @@ bool is_falsy(const mustache::value& content)
 
 void append_html(std::string& out, std::string_view text)
 {
-    std::size_t done = 0;
+    std::size_t copied = 0;
     for (std::size_t i = 0; i < text.size(); ++i) {
         if (is_plain_byte[static_cast<unsigned char>(text[i])])
             continue;
@@ -105,20 +106,20 @@ void append_html(std::string& out, std::string_view text)
         const auto mark = base::bidi_control_length(text, i);
         if (entity.empty() && mark == 0)
             continue;
-        (out += text.substr(done, i - done)) += entity;
-        done = i + std::max<std::size_t>(mark, 1);
-        i = done - 1;
+        (out += text.substr(copied, i - copied)) += entity;
+        copied = i + std::max<std::size_t>(mark, 1);
+        i = copied - 1;
     }
-    out += text.substr(done);
+    out += text.substr(copied);
 }
 
-mustache::mustache(std::string_view source, escaping how) : escaping_(how)
+mustache::mustache(std::string_view source, escaping mode) : escaping_(mode)
 {
     std::vector<std::size_t> open; // sections
-    for (std::size_t at = 0; at < source.size();) {
-        const auto begin = std::min(source.find("{{", at), source.size());
-        if (begin > at)
-            parts_.push_back({part::kind::text, std::string(source.substr(at, begin - at))});
+    for (std::size_t pos = 0; pos < source.size();) {
+        const auto begin = std::min(source.find("{{", pos), source.size());
+        if (begin > pos)
+            parts_.push_back({part::kind::text, std::string(source.substr(pos, begin - pos))});
         if (begin == source.size())
             break;
         const bool is_markup = source.substr(begin, 3) == "{{{";
@@ -127,7 +128,7 @@ mustache::mustache(std::string_view source, escaping how) : escaping_(how)
         if (end == source.npos)
             throw std::invalid_argument("unterminated tag: " + std::string(source.substr(begin, 40)));
         auto name = source.substr(begin + closing.size(), end - begin - closing.size());
-        at = end + closing.size();
+        pos = end + closing.size();
         const char sign = is_markup || name.empty() ? '\0' : name.front();
         if (sign != '#' && sign != '^' && sign != '/' && sign != '!') {
             parts_.push_back({is_markup ? part::kind::markup : part::kind::value, {},
@@ -135,8 +136,8 @@ mustache::mustache(std::string_view source, escaping how) : escaping_(how)
             continue;
         }
         // A tag alone on its line leaves no empty line.
-        if ((begin == 0 || source[begin - 1] == '\n') && at < source.size() && source[at] == '\n')
-            ++at;
+        if ((begin == 0 || source[begin - 1] == '\n') && pos < source.size() && source[pos] == '\n')
+            ++pos;
         name = base::trimmed(name.substr(1));
         if (sign == '#' || sign == '^') {
             open.push_back(parts_.size());
@@ -162,11 +163,11 @@ std::string mustache::render(scopes data) const
     return out;
 }
 
-mustache::value mustache::find(const scopes& where, const std::vector<std::string>& path)
+mustache::value mustache::find(const scopes& stack, const std::vector<std::string>& path)
 {
     if (path.empty())
-        return where.back();
-    for (auto scope = where.rbegin(); scope != where.rend(); ++scope) {
+        return stack.back();
+    for (auto scope = stack.rbegin(); scope != stack.rend(); ++scope) {
         if (std::holds_alternative<bool>(*scope)) // most sections are conditions, which have no members
             continue;
         auto found = find_member(*scope, path.front());
@@ -179,42 +180,42 @@ mustache::value mustache::find(const scopes& where, const std::vector<std::strin
     return {};
 }
 
-void mustache::render_range(std::size_t from, std::size_t to, scopes& where, std::string& out) const
+void mustache::render_range(std::size_t from, std::size_t to, scopes& stack, std::string& out) const
 {
     for (std::size_t i = from; i < to;) {
         const auto& current = parts_[i++];
-        if (current.is == part::kind::text) {
+        if (current.type == part::kind::text) {
             out += current.text;
             continue;
         }
-        const auto found = find(where, current.path);
-        if (current.is == part::kind::value || current.is == part::kind::markup) {
-            const bool as_it_is = current.is == part::kind::markup || escaping_ == escaping::none;
+        const auto found = find(stack, current.path);
+        if (current.type == part::kind::value || current.type == part::kind::markup) {
+            const bool is_unescaped = current.type == part::kind::markup || escaping_ == escaping::none;
             if (const auto* text = std::get_if<std::string_view>(&found))
-                as_it_is ? void(out += *text) : append_html(out, *text);
+                is_unescaped ? void(out += *text) : append_html(out, *text);
             else if (const auto* number = std::get_if<std::int64_t>(&found))
                 out += std::to_string(*number);
             else if (const auto* json = std::get_if<const nlohmann::json*>(&found))
                 out += (*json)->is_number() ? (*json)->dump() : std::string();
             continue;
         }
-        const auto inside = [&](value content) {
-            where.push_back(content);
-            render_range(i, current.end, where, out);
-            where.pop_back();
+        const auto render_section = [&](value content) {
+            stack.push_back(content);
+            render_range(i, current.end, stack, out);
+            stack.pop_back();
         };
         const auto* json = std::get_if<const nlohmann::json*>(&found);
-        if (is_falsy(found) != (current.is == part::kind::inverted))
+        if (is_falsy(found) != (current.type == part::kind::inverted))
             ; // left out
-        else if (current.is == part::kind::inverted)
-            render_range(i, current.end, where, out);
+        else if (current.type == part::kind::inverted)
+            render_range(i, current.end, stack, out);
         else if (const auto* all = std::get_if<const list*>(&found))
-            (*all)->each(inside);
+            (*all)->each(render_section);
         else if (json != nullptr && (*json)->is_array())
-            for (const auto& one : **json)
-                inside(from_json_value(one));
+            for (const auto& element : **json)
+                render_section(from_json_value(element));
         else
-            inside(found);
+            render_section(found);
         i = current.end;
     }
 }

@@ -49,11 +49,11 @@ std::optional<std::string> find_cookie(const http::request& request, std::string
         return std::nullopt;
     for (std::string_view rest = *header; !rest.empty();) {
         const auto end = std::min(rest.find(';'), rest.size());
-        auto one = rest.substr(0, end);
+        auto cookie = rest.substr(0, end);
         rest.remove_prefix(std::min(end + 1, rest.size()));
-        one.remove_prefix(std::min(one.find_first_not_of(' '), one.size()));
-        if (one.size() > name.size() && one.starts_with(name) && one[name.size()] == '=')
-            return std::string(one.substr(name.size() + 1));
+        cookie.remove_prefix(std::min(cookie.find_first_not_of(' '), cookie.size()));
+        if (cookie.size() > name.size() && cookie.starts_with(name) && cookie[name.size()] == '=')
+            return std::string(cookie.substr(name.size() + 1));
     }
     return std::nullopt;
 }
@@ -69,30 +69,30 @@ error_page_texts texts_for_status(int status)
     switch (status) {
     case 400:
     case 422:
-        return {say("Check your input"),
-            say("The form or URL has a missing or invalid value. Go back, correct it and try again.")};
+        return {msg("Check your input"),
+            msg("The form or URL has a missing or invalid value. Go back, correct it and try again.")};
     case 403:
-        return {say("Request not allowed"),
-            say("Go back, reload the page and try again. If the problem continues, contact the course "
+        return {msg("Request not allowed"),
+            msg("Go back, reload the page and try again. If the problem continues, contact the course "
                 "author.")};
     case 404:
-        return {say("Page not found"),
-            say("The URL may be incorrect, or the page may have been removed. If you followed a link in "
+        return {msg("Page not found"),
+            msg("The URL may be incorrect, or the page may have been removed. If you followed a link in "
                 "your course, let the author know.")};
     case 405:
         return {
-            say("This link cannot be used this way"), say("Go to the home page and try again from there.")};
+            msg("This link cannot be used this way"), msg("Go to the home page and try again from there.")};
     case 413:
-        return {say("File or text too large"),
-            say("Go back and compress the file, or send a link to it instead.")};
+        return {msg("File or text too large"),
+            msg("Go back and compress the file, or send a link to it instead.")};
     case 429:
-        return {say("Too many requests"), say("Wait a moment and try again.")};
+        return {msg("Too many requests"), msg("Wait a moment and try again.")};
     case 503:
-        return {say("Page temporarily unavailable"),
-            say("We are working on it. Please try again in a few seconds.")};
+        return {msg("Page temporarily unavailable"),
+            msg("We are working on it. Please try again in a few seconds.")};
     default:
-        return {say("Something went wrong on our end"),
-            say("The error has been logged. Please try again later.")};
+        return {msg("Something went wrong on our end"),
+            msg("The error has been logged. Please try again later.")};
     }
 }
 
@@ -100,18 +100,18 @@ error_page_texts texts_for_status(int status)
 std::string_view button_label_for(std::string_view path)
 {
     constexpr auto names = std::to_array<std::pair<std::string_view, std::string_view>>({
-        {"/dashboard", say("Go to my courses")},
-        {"/login", say("Sign in")},
-        {"/lessons", say("Back to lesson")},
-        {"/profile", say("Go to profile")},
+        {"/dashboard", msg("Go to my courses")},
+        {"/login", msg("Sign in")},
+        {"/lessons", msg("Back to lesson")},
+        {"/profile", msg("Go to profile")},
     });
     for (const auto& [front, name] : names)
         if (path.starts_with(front))
             return name;
     const auto role_of_target = slices::role_of_page(path);
     if (role_of_target == slices::page_role::shop || role_of_target == slices::page_role::purchases)
-        return say("Back to purchase");
-    return path == "/" ? say("Go to home page") : say("Go back");
+        return msg("Back to purchase");
+    return path == "/" ? msg("Go to home page") : msg("Go back");
 }
 
 void add_school_branding(nlohmann::json& out)
@@ -126,30 +126,30 @@ void add_school_branding(nlohmann::json& out)
 }
 
 nlohmann::json main_tabs_json(
-    const std::vector<student_tab>& tabs, const catalogue& translations, const reader& who)
+    const std::vector<student_tab>& tabs, const catalogue& translations, const reader& viewer)
 {
     nlohmann::json out;
     for (const auto& tab : tabs) {
-        auto& one = out.emplace_back();
-        one["path"] = tab.path;
-        one["icon"] = tab.icon;
-        one["label"] = translations.text(who.language, tab.title);
-        one["current"] = who.path == tab.path                          ? "page"
-                         : tab.sections.contains(section_of(who.path)) ? "true"
-                                                                       : "";
+        auto& entry = out.emplace_back();
+        entry["path"] = tab.path;
+        entry["icon"] = tab.icon;
+        entry["label"] = translations.text(viewer.language, tab.title);
+        entry["current"] = viewer.path == tab.path                          ? "page"
+                           : tab.sections.contains(section_of(viewer.path)) ? "true"
+                                                                            : "";
     }
     return out;
 }
 
 // The data that every page may show about its reader and the school.
-nlohmann::json reader_data(const reader& who)
+nlohmann::json reader_data(const reader& viewer)
 {
     nlohmann::json out;
     add_school_branding(out);
-    out["csrf"] = who.csrf;
-    out["signed_in"] = who.name.has_value();
-    out["name"] = who.name.value_or("");
-    out["is_staff"] = who.is_staff;
+    out["csrf"] = viewer.csrf;
+    out["signed_in"] = viewer.name.has_value();
+    out["name"] = viewer.name.value_or("");
+    out["is_staff"] = viewer.is_staff;
     return out;
 }
 
@@ -172,9 +172,9 @@ reader reader_of(const http::request& request)
     return out;
 }
 
-std::string home_path(const reader& who)
+std::string home_path(const reader& viewer)
 {
-    return who.name || who.has_session ? "/dashboard" : "/";
+    return viewer.name || viewer.has_session ? "/dashboard" : "/";
 }
 
 // Every page and part in every language, and the data that all pages of a language share.
@@ -232,79 +232,79 @@ nlohmann::json pages::common_data(std::string_view language) const
         out["asset"][key] = path;
     }
     for (const auto& [code, name] : language_names) {
-        nlohmann::json one;
-        one["code"] = code;
-        one["name"] = name;
-        one["chosen"] = code == language;
-        out["languages"].push_back(std::move(one));
+        nlohmann::json option;
+        option["code"] = code;
+        option["name"] = name;
+        option["chosen"] = code == language;
+        out["languages"].push_back(std::move(option));
     }
     out["catalog_path"] = slices::find_page_by_role(slices::page_role::shop).path;
     return out;
 }
 
 http::response pages::render(
-    std::string_view page, const nlohmann::json& data, const reader& who, int status) const
+    std::string_view page, const nlohmann::json& data, const reader& viewer, int status) const
 {
-    return render_page(page, &data, who, status);
+    return render_page(page, &data, viewer, status);
 }
 
 http::response pages::render_from(
-    std::string_view page, const mustache::fields& data, const reader& who) const
+    std::string_view page, const mustache::fields& data, const reader& viewer) const
 {
-    return render_page(page, &data, who, 200);
+    return render_page(page, &data, viewer, 200);
 }
 
-page_part pages::render_content(std::string_view page, const nlohmann::json& data, const reader& who) const
+page_part pages::render_content(std::string_view page, const nlohmann::json& data, const reader& viewer) const
 {
-    auto out = render_content_from(page, &data, who);
+    auto out = render_content_from(page, &data, viewer);
     out.is_wide = data.contains("wide") && data["wide"].get<bool>();
     return out;
 }
 
 http::response pages::wrap_in_layout(
-    const page_part& inside, const nlohmann::json& data, const reader& who, int status) const
+    const page_part& content, const nlohmann::json& data, const reader& viewer, int status) const
 {
-    return fill_layout(inside, &data, who, status);
+    return fill_layout(content, &data, viewer, status);
 }
 
 http::response pages::render_page(
-    std::string_view page, mustache::value data, const reader& who, int status) const
+    std::string_view page, mustache::value data, const reader& viewer, int status) const
 {
-    return fill_layout(render_content_from(page, data, who), data, who, status);
+    return fill_layout(render_content_from(page, data, viewer), data, viewer, status);
 }
 
-page_part pages::render_content_from(std::string_view page, mustache::value data, const reader& who) const
+page_part pages::render_content_from(std::string_view page, mustache::value data, const reader& viewer) const
 {
-    const auto& inside =
-        templates_->find_template(who.language, std::string(page) + std::string(page_ending));
-    const auto frame = reader_data(who);
-    const mustache::scopes scopes{&templates_->shared_data_for(who.language), data, &frame};
+    const auto& compiled =
+        templates_->find_template(viewer.language, std::string(page) + std::string(page_ending));
+    const auto frame = reader_data(viewer);
+    const mustache::scopes scopes{&templates_->shared_data_for(viewer.language), data, &frame};
     page_part out;
-    out.title = inside.title(scopes);
-    out.body = inside.render(scopes);
+    out.title = compiled.title(scopes);
+    out.body = compiled.render(scopes);
     return out;
 }
 
 http::response pages::fill_layout(
-    const page_part& inside, mustache::value data, const reader& who, int status) const
+    const page_part& content, mustache::value data, const reader& viewer, int status) const
 {
-    auto frame = reader_data(who);
-    frame["title"] = inside.title;
-    frame["content"] = inside.body;
-    frame["part_summary"] = inside.summary;
-    frame["part_picture"] = inside.image;
-    frame["is_unlisted"] = inside.is_unlisted;
-    if (inside.is_wide)
+    auto frame = reader_data(viewer);
+    frame["title"] = content.title;
+    frame["content"] = content.body;
+    frame["part_summary"] = content.summary;
+    frame["part_picture"] = content.image;
+    frame["is_unlisted"] = content.is_unlisted;
+    if (content.is_wide)
         frame["wide"] = true;
-    for (const auto& path : inside.scripts)
+    for (const auto& path : content.scripts)
         frame["part_scripts"].push_back({{"script_path", path}});
-    if (who.name)
-        frame["main_tabs"] = main_tabs_json(templates_->tabs, texts_, who);
-    const mustache::scopes scopes{&templates_->shared_data_for(who.language), data, &frame};
-    auto out =
-        http::response::html(status, templates_->find_template(who.language, "layout.html").render(scopes));
-    out.headers.set("Content-Language", who.language);
-    if (who.name)
+    if (viewer.name)
+        frame["main_tabs"] = main_tabs_json(templates_->tabs, texts_, viewer);
+    const mustache::scopes scopes{&templates_->shared_data_for(viewer.language), data, &frame};
+    auto out = http::response::html(
+        status, templates_->find_template(viewer.language, "layout.html").render(scopes));
+    out.headers.set("Content-Language", viewer.language);
+    if (viewer.name)
         out.headers.set("Cache-Control", "no-store");
     else {
         out.headers.set("Cache-Control", "no-cache");
@@ -313,44 +313,45 @@ http::response pages::fill_layout(
     return out;
 }
 
-std::string pages::render_partial(std::string_view part, const nlohmann::json& data, const reader& who) const
+std::string pages::render_partial(
+    std::string_view part, const nlohmann::json& data, const reader& viewer) const
 {
-    return fill_part(part, &data, who);
+    return fill_part(part, &data, viewer);
 }
 
 std::string pages::render_partial_from(
-    std::string_view part, const mustache::fields& data, const reader& who) const
+    std::string_view part, const mustache::fields& data, const reader& viewer) const
 {
-    return fill_part(part, &data, who);
+    return fill_part(part, &data, viewer);
 }
 
-std::string pages::fill_part(std::string_view part, mustache::value data, const reader& who) const
+std::string pages::fill_part(std::string_view part, mustache::value data, const reader& viewer) const
 {
     nlohmann::json frame;
-    frame["csrf"] = who.csrf;
+    frame["csrf"] = viewer.csrf;
     add_school_branding(frame);
-    return templates_->find_template(who.language, std::string(part) + std::string(part_ending))
-        .render({&templates_->shared_data_for(who.language), data, &frame});
+    return templates_->find_template(viewer.language, std::string(part) + std::string(part_ending))
+        .render({&templates_->shared_data_for(viewer.language), data, &frame});
 }
 
-http::response pages::error_page(int status, const reader& who) const
+http::response pages::error_page(int status, const reader& viewer) const
 {
     // The server refuses some requests before it knows who asks. Such a page must not look like a sign-out.
-    const nlohmann::json around{{"has_session", who.has_session}};
-    return wrap_in_layout(error_content(status, who), around, who, status);
+    const nlohmann::json layout_data{{"has_session", viewer.has_session}};
+    return wrap_in_layout(error_content(status, viewer), layout_data, viewer, status);
 }
 
-page_part pages::error_content(int status, const reader& who) const
+page_part pages::error_content(int status, const reader& viewer) const
 {
     const auto page_texts = texts_for_status(status);
-    auto out = message_page(
-        text(who.language, page_texts.title), text(who.language, page_texts.sentence), home_path(who), who);
+    auto out = message_page(text(viewer.language, page_texts.title),
+        text(viewer.language, page_texts.sentence), home_path(viewer), viewer);
     out.body.insert(out.body.find('>'), std::string(error_page_marker) + std::to_string(status) + "\"");
     return out;
 }
 
 page_part pages::message_page(const std::string& heading, const std::string& sentence,
-    const std::string& next_path, const reader& who) const
+    const std::string& next_path, const reader& viewer) const
 {
     page_part out;
     out.title = heading;
@@ -361,7 +362,7 @@ page_part pages::message_page(const std::string& heading, const std::string& sen
     add("<section class=\"narrow entrance\">\n<h1>", heading);
     add("</h1>\n<p>", sentence);
     add("</p>\n<p><a class=\"button\" href=\"", next_path);
-    add("\">", text(who.language, button_label_for(next_path)));
+    add("\">", text(viewer.language, button_label_for(next_path)));
     out.body += "</a></p>\n</section>\n";
     return out;
 }

@@ -16,8 +16,8 @@ namespace {
 std::string_view link_in_word(std::string_view word)
 {
     word.remove_prefix(std::min(word.find_first_not_of('('), word.size()));
-    const auto* const around = word.find('(') == word.npos ? ".,;:!?)" : ".,;:!?";
-    word = word.substr(0, word.find_last_not_of(around) + 1);
+    const auto* const punctuation = word.find('(') == word.npos ? ".,;:!?)" : ".,;:!?";
+    word = word.substr(0, word.find_last_not_of(punctuation) + 1);
     return input::is_safe_link(word) ? word : std::string_view();
 }
 
@@ -29,11 +29,11 @@ std::string validate_plain_text(std::string_view text, const std::string& field,
         throw invalid(field, "Must be valid UTF-8 text.");
     auto out = input::clean_lines(text);
     if (out.empty())
-        throw invalid(field, input::error_message{std::string(texts::say("Enter some text first.")), {}});
+        throw invalid(field, input::error_message{std::string(texts::msg("Enter some text first.")), {}});
     if (utf8_length(out) > limit)
         throw invalid(
             field, input::error_message{
-                       std::string(texts::say("This text is too long. The limit is {max} characters.")),
+                       std::string(texts::msg("This text is too long. The limit is {max} characters.")),
                        {{"max", std::to_string(limit)}}});
     return out;
 }
@@ -50,10 +50,10 @@ std::string plain_text_to_html(std::string_view text)
             continue;
         }
         const auto begin = word.find(link);
-        std::string shown;
-        append_html(shown, link);
+        std::string escaped_link;
+        append_html(escaped_link, link);
         append_html(out, word.substr(0, begin));
-        out += "<a href=\"" + shown + "\" rel=\"nofollow noreferrer\">" + shown + "</a>";
+        out += "<a href=\"" + escaped_link + "\" rel=\"nofollow noreferrer\">" + escaped_link + "</a>";
         append_html(out, word.substr(begin + link.size()));
     }
     return out;

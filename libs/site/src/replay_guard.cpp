@@ -12,10 +12,11 @@ bool replay_guard::is_first_use(std::string_view header, base::time_point signed
         return std::chrono::floor<std::chrono::seconds>(t.time_since_epoch());
     };
     // One second more, because read_caller() has looked at the clock a moment earlier.
-    seen_.erase(seen_.begin(), seen_.lower_bound(second_of(now - signature_ttl) - std::chrono::seconds(1)));
+    used_signatures_.erase(used_signatures_.begin(),
+        used_signatures_.lower_bound(second_of(now - signature_ttl) - std::chrono::seconds(1)));
     // A hash is enough: only the gateway can make a header, and a collision refuses a request.
-    return signed_at >= began_ &&
-           seen_[second_of(signed_at)].insert(std::hash<std::string_view>{}(header)).second;
+    return signed_at >= started_at_ &&
+           used_signatures_[second_of(signed_at)].insert(std::hash<std::string_view>{}(header)).second;
 }
 
 } // namespace coursegate::site

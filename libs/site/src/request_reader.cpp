@@ -17,10 +17,10 @@ request_error missing_field_error(std::string field)
         error_kind::invalid, slug::missing_field, "This field is required.", std::move(field));
 }
 
-request_error wrong_type_error(std::string field, const char* wanted, const nlohmann::json& given)
+request_error wrong_type_error(std::string field, const char* expected_type, const nlohmann::json& actual)
 {
     return request_error(error_kind::invalid, slug::wrong_type,
-        std::string("Must be ") + wanted + ", not " + given.type_name() + ".", std::move(field));
+        std::string("Must be ") + expected_type + ", not " + actual.type_name() + ".", std::move(field));
 }
 
 request_error too_many_items_error(std::string field, std::size_t limit)
@@ -31,8 +31,8 @@ request_error too_many_items_error(std::string field, std::size_t limit)
 request_error unknown_field_error(const std::string& field)
 {
     // The name comes from outside and goes into a response and perhaps a log line.
-    const auto shown = is_utf8(field) && utf8_length(field) <= 100 ? field : std::string("?");
-    return request_error(error_kind::invalid, slug::unknown_field, "Unknown field.", shown);
+    const auto printable_name = is_utf8(field) && utf8_length(field) <= 100 ? field : std::string("?");
+    return request_error(error_kind::invalid, slug::unknown_field, "Unknown field.", printable_name);
 }
 
 constexpr int max_nesting_depth = 32; // none of our bodies has more than four levels
@@ -211,8 +211,8 @@ std::vector<std::int64_t> body_reader::optional_integers(const char* name, std::
         throw wrong_type_error(field_path(name), "an array", *value);
     if (value->size() > limit)
         throw too_many_items_error(field_path(name), limit);
-    for (const auto& one : *value)
-        out.push_back(as_integer(one, name));
+    for (const auto& element : *value)
+        out.push_back(as_integer(element, name));
     return out;
 }
 
@@ -256,8 +256,8 @@ std::string body_reader::reason()
 
 std::optional<std::string> body_reader::optional_reason()
 {
-    const auto given = optional_text("reason");
-    return given ? std::optional(validate_line(*given, "reason", 500, 1)) : std::nullopt;
+    const auto reason_text = optional_text("reason");
+    return reason_text ? std::optional(validate_line(*reason_text, "reason", 500, 1)) : std::nullopt;
 }
 
 std::optional<std::string> body_reader::note_for_student()

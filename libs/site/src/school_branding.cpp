@@ -14,8 +14,8 @@ struct school_state
 
 school_state& global_school()
 {
-    static school_state one;
-    return one;
+    static school_state instance;
+    return instance;
 }
 
 } // namespace

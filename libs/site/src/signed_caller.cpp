@@ -30,10 +30,10 @@ base::time_point from_microseconds(std::int64_t microseconds)
 }
 
 template <class T>
-void add_optional(nlohmann::json& to, const char* name, const std::optional<T>& value)
+void add_optional(nlohmann::json& object, const char* name, const std::optional<T>& value)
 {
     if (value)
-        to[name] = *value;
+        object[name] = *value;
 }
 
 template <class T>
@@ -72,34 +72,34 @@ auth_state parse_auth_state(const nlohmann::json& object)
     out.signed_in_at = from_microseconds(object.at("at").get<std::int64_t>());
     out.has_factor = object.at("has_factor").get<bool>();
     out.now = from_microseconds(object.at("now").get<std::int64_t>());
-    if (const auto at = find_optional<std::int64_t>(object, "second_factor_verified_at"))
-        out.second_factor_verified_at = from_microseconds(*at);
+    if (const auto microseconds = find_optional<std::int64_t>(object, "second_factor_verified_at"))
+        out.second_factor_verified_at = from_microseconds(*microseconds);
     return out;
 }
 
-nlohmann::json json_of(const visitor& who)
+nlohmann::json json_of(const visitor& viewer)
 {
     nlohmann::json out;
-    out["user"] = base::to_string(who.user_id);
-    out["session"] = base::to_string(who.session_id);
-    out["email"] = who.email;
-    out["first_name"] = who.first_name;
-    out["last_name"] = who.last_name;
-    out["language"] = who.language;
-    out["time_zone"] = who.time_zone;
-    out["csrf"] = who.csrf;
-    out["roles"] = who.roles;
-    out["courses"] = who.authors_of;
-    if (!who.teams.empty()) {
-        out["teams"] = team_right_names(who.teams);
-        out["needs"] = slices::to_string(who.route_needs);
+    out["user"] = base::to_string(viewer.user_id);
+    out["session"] = base::to_string(viewer.session_id);
+    out["email"] = viewer.email;
+    out["first_name"] = viewer.first_name;
+    out["last_name"] = viewer.last_name;
+    out["language"] = viewer.language;
+    out["time_zone"] = viewer.time_zone;
+    out["csrf"] = viewer.csrf;
+    out["roles"] = viewer.roles;
+    out["courses"] = viewer.authors_of;
+    if (!viewer.teams.empty()) {
+        out["teams"] = team_right_names(viewer.teams);
+        out["needs"] = slices::to_string(viewer.route_needs);
     }
-    out["scopes"] = who.scopes;
-    out["program"] = who.program;
-    add_optional(out, "key", text_of(who.api_key_id));
-    add_optional(out, "through", who.through);
-    add_optional(out, "actor", who.on_behalf_of);
-    out["shown"] = json_of(who.auth);
+    out["scopes"] = viewer.scopes;
+    out["program"] = viewer.program;
+    add_optional(out, "key", text_of(viewer.api_key_id));
+    add_optional(out, "through", viewer.via_daemon);
+    add_optional(out, "actor", viewer.on_behalf_of);
+    out["shown"] = json_of(viewer.auth);
     return out;
 }
 
@@ -124,7 +124,7 @@ visitor parse_visitor(const nlohmann::json& object)
     out.program = object.at("program").get<std::string>();
     if (const auto key = find_optional<std::string>(object, "key"))
         out.api_key_id = id_of(*key);
-    out.through = find_optional<std::string>(object, "through");
+    out.via_daemon = find_optional<std::string>(object, "through");
     out.on_behalf_of = find_optional<std::string>(object, "actor");
     out.auth = parse_auth_state(object.at("shown"));
     return out;
@@ -146,7 +146,7 @@ std::string sign_caller(
 {
     nlohmann::json all;
     all["at"] = to_microseconds(now);
-    all["who"] = json_of(sender.who);
+    all["who"] = json_of(sender.viewer);
     all["address"] = sender.address;
     all["request_id"] = sender.request_id;
     // A member and no part of signature_of(), so that the daemons of the previous version accept the signature.
@@ -168,14 +168,14 @@ std::optional<caller> read_caller(
     // The signature proves that the gateway wrote this, but a gateway of another version may omit a field.
     try {
         const auto all = nlohmann::json::parse(base::from_base64(payload).value());
-        const auto at = from_microseconds(all.at("at").get<std::int64_t>());
-        if (now - at > signature_ttl || at - now > signature_ttl)
+        const auto signed_at = from_microseconds(all.at("at").get<std::int64_t>());
+        if (now - signed_at > signature_ttl || signed_at - now > signature_ttl)
             return std::nullopt;
         if (all.at("headers").get<std::string>() != base::to_base64url(base::sha256(request.headers)))
             return std::nullopt;
         caller out;
-        out.signed_at = at;
-        out.who = parse_visitor(all.at("who"));
+        out.signed_at = signed_at;
+        out.viewer = parse_visitor(all.at("who"));
         out.address = all.at("address").get<std::string>();
         out.request_id = all.at("request_id").get<std::string>();
         return out;

@@ -27,22 +27,22 @@ void add_module_sections(student_tab& library, student_tab& catalog, std::string
 
 std::vector<student_tab> student_tabs()
 {
-    using texts::say;
+    using texts::msg;
     const auto shop = slices::find_page_by_role(slices::page_role::shop);
-    student_tab library{"library", say("Library"), "/library", {"/library"}, "M5 4h14v16l-7-4-7 4z"};
+    student_tab library{"library", msg("Library"), "/library", {"/library"}, "M5 4h14v16l-7-4-7 4z"};
     student_tab catalog{
-        "catalog", say("Catalog"), shop.path, {"/free"}, "M6 9h12l1 11H5zM9 9V7a3 3 0 0 1 6 0v2"};
+        "catalog", msg("Catalog"), shop.path, {"/free"}, "M6 9h12l1 11H5zM9 9V7a3 3 0 0 1 6 0v2"};
     add_module_sections(library, catalog, shop.service);
     if (slices::enabled_modules().empty())
         library.path.clear(); // it would only repeat the courses and channel invitations of Home
     std::vector<student_tab> out{
-        {"home", say("Home"), "/dashboard", {"/dashboard", "/lessons", "/finished"},
+        {"home", msg("Home"), "/dashboard", {"/dashboard", "/lessons", "/finished"},
             "M4 11l8-7 8 7v9h-5v-6H9v6H4z"},
         library,
         catalog,
-        {"help", say("Help"), "/help", {"/help"},
+        {"help", msg("Help"), "/help", {"/help"},
             "M3 12a9 9 0 1 0 18 0 9 9 0 1 0-18 0M9.5 10a2.5 2.5 0 1 1 2.5 2.5v1m0 3v.1"},
-        {"profile", say("Profile"), "/profile", {"/profile"},
+        {"profile", msg("Profile"), "/profile", {"/profile"},
             "M8 8a4 4 0 1 0 8 0 4 4 0 1 0-8 0M4 20c1-4 4-5 8-5s7 1 8 5"},
     };
     std::erase_if(out, [](const student_tab& tab) { return tab.path.empty(); });

@@ -16,9 +16,9 @@ constexpr std::string_view inline_mark =
     "{{! inline }}"; // begins a partial that needs no line break after it
 constexpr std::string_view tag_end = "}}";
 
-[[noreturn]] void throw_template_error(const std::string& name, const std::string& what)
+[[noreturn]] void throw_template_error(const std::string& name, const std::string& problem)
 {
-    throw base::bad_configuration("template " + name + " is invalid: " + what);
+    throw base::bad_configuration("template " + name + " is invalid: " + problem);
 }
 
 // Removes indentation and empty lines, which only help the templates' authors.
@@ -26,10 +26,10 @@ std::string without_indentation(std::string_view source)
 {
     std::string out;
     out.reserve(source.size());
-    for (std::size_t at = 0; at < source.size();) {
-        const auto end = std::min(source.find('\n', at), source.size());
-        auto line = source.substr(at, end - at);
-        at = end + 1;
+    for (std::size_t pos = 0; pos < source.size();) {
+        const auto end = std::min(source.find('\n', pos), source.size());
+        auto line = source.substr(pos, end - pos);
+        pos = end + 1;
         line.remove_prefix(std::min(line.find_first_not_of(" \t\r"), line.size()));
         if (!line.empty())
             (out += line) += '\n';
@@ -43,17 +43,17 @@ std::string replace_each_tag(const std::string& name, const std::string& source,
     std::string_view end, Replace replace)
 {
     std::string out;
-    std::size_t at = 0;
+    std::size_t pos = 0;
     for (;;) {
-        const auto from = source.find(begin, at);
+        const auto from = source.find(begin, pos);
         if (from == source.npos)
-            return out + source.substr(at);
+            return out + source.substr(pos);
         const auto to = source.find(end, from + begin.size());
         if (to == source.npos)
             throw_template_error(name, "\"" + std::string(begin) + "\" without \"" + std::string(end) + "\"");
-        out += source.substr(at, from - at);
+        out += source.substr(pos, from - pos);
         out += replace(source.substr(from + begin.size(), to - from - begin.size()));
-        at = to + end.size();
+        pos = to + end.size();
     }
 }
 
@@ -90,8 +90,8 @@ std::string to_template_source(const std::string& text)
 
 std::string one_line(std::string text)
 {
-    for (std::size_t at = text.find('\n'); at != text.npos; at = text.find('\n', at))
-        text[at] = ' ';
+    for (std::size_t pos = text.find('\n'); pos != text.npos; pos = text.find('\n', pos))
+        text[pos] = ' ';
     return text;
 }
 
@@ -116,9 +116,9 @@ page_template::page_template(const std::string& name, const files& all, const te
         append_html(out, translated(msgid));
         return to_template_source(out);
     };
-    const auto parse = [&](const std::string& text, mustache::escaping how) {
+    const auto parse = [&](const std::string& text, mustache::escaping mode) {
         try {
-            return mustache(text, how);
+            return mustache(text, mode);
         }
         catch (const std::invalid_argument& e) {
             throw_template_error(name, e.what());

@@ -12,7 +12,7 @@ std::string require_max_length(std::string text, const std::string& field, std::
     if (!is_utf8(text))
         throw invalid(field, "Must be valid UTF-8 text.");
     if (utf8_length(text) > limit)
-        throw validation_error(field, texts::say("This text is too long. The limit is {max} characters."),
+        throw validation_error(field, texts::msg("This text is too long. The limit is {max} characters."),
             {{"max", std::to_string(limit)}});
     return text;
 }

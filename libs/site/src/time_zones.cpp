@@ -34,14 +34,15 @@ std::vector<std::string> read_zones()
 // A name has no dots, so it can't lead outside the tzdata folder.
 bool is_safe_zone_name(std::string_view name)
 {
-    const auto fits = [](char c) {
+    const auto is_allowed = [](char c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' ||
                c == '+' || c == '-' || c == '/';
     };
     const auto begins_with = [&](std::string_view other) { return name.starts_with(other); };
-    constexpr std::array<std::string_view, 5> others{"/", "posix/", "right/", "posixrules", "localtime"};
-    return !name.empty() && name.size() <= max_name_length && std::all_of(name.begin(), name.end(), fits) &&
-           std::none_of(others.begin(), others.end(), begins_with);
+    constexpr std::array<std::string_view, 5> excluded{"/", "posix/", "right/", "posixrules", "localtime"};
+    return !name.empty() && name.size() <= max_name_length &&
+           std::all_of(name.begin(), name.end(), is_allowed) &&
+           std::none_of(excluded.begin(), excluded.end(), begins_with);
 }
 
 } // namespace

@@ -28,10 +28,10 @@ bool is_alnum(char c)
 }
 
 // The code point that starts at text[at] and its length, or length 0 when there is none.
-std::size_t decode_utf8_at(std::string_view text, std::size_t at, char32_t& point)
+std::size_t decode_utf8_at(std::string_view text, std::size_t pos, char32_t& point)
 {
     const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-    const unsigned char lead = byte(at);
+    const unsigned char lead = byte(pos);
     std::size_t size = 1;
     if (lead < 0x80)
         point = lead;
@@ -43,12 +43,12 @@ std::size_t decode_utf8_at(std::string_view text, std::size_t at, char32_t& poin
         size = 4, point = lead & 0x07;
     else
         return 0;
-    if (at + size > text.size())
+    if (pos + size > text.size())
         return 0;
     for (std::size_t i = 1; i < size; ++i) {
-        if ((byte(at + i) & 0xC0) != 0x80)
+        if ((byte(pos + i) & 0xC0) != 0x80)
             return 0;
-        point = (point << 6) | (byte(at + i) & 0x3F);
+        point = (point << 6) | (byte(pos + i) & 0x3F);
     }
     const bool overlong = (size == 3 && point < 0x800) || (size == 4 && point < 0x10000);
     const bool surrogate = point >= 0xD800 && point <= 0xDFFF;
@@ -73,11 +73,11 @@ bool has_control_chars(std::string_view text)
 bool is_utf8(std::string_view text)
 {
     char32_t point = 0;
-    for (std::size_t at = 0; at < text.size();) {
-        const auto size = decode_utf8_at(text, at, point);
+    for (std::size_t pos = 0; pos < text.size();) {
+        const auto size = decode_utf8_at(text, pos, point);
         if (size == 0)
             return false;
-        at += size;
+        pos += size;
     }
     return true;
 }
@@ -112,8 +112,8 @@ std::string validate_media_code(std::string_view text, const std::string& field)
 std::string validate_subscription_code(std::string_view text, const std::string& field)
 {
     auto code = input::normalize_ascii(text);
-    const auto fits = [](char c) { return is_alnum(c) || c == '_' || c == '-'; };
-    if (code.empty() || code.size() > 64 || !std::all_of(code.begin(), code.end(), fits))
+    const auto is_allowed = [](char c) { return is_alnum(c) || c == '_' || c == '-'; };
+    if (code.empty() || code.size() > 64 || !std::all_of(code.begin(), code.end(), is_allowed))
         throw invalid(field, "A Boomstream subscription code must have 1 to 64 letters, digits, '-' or '_'.");
     return code;
 }
@@ -126,9 +126,9 @@ std::string validate_line(
     auto line = input::clean_text(text);
     const auto length = utf8_length(line);
     if (length < min_value)
-        throw validation_error(field, texts::say("This field is required."));
+        throw validation_error(field, texts::msg("This field is required."));
     if (length > limit)
-        throw validation_error(field, texts::say("This text is too long. The limit is {max} characters."),
+        throw validation_error(field, texts::msg("This text is too long. The limit is {max} characters."),
             {{"max", std::to_string(limit)}});
     return line;
 }
@@ -159,10 +159,10 @@ std::int64_t validate_range(
     std::int64_t value, const std::string& field, std::int64_t min_value, std::int64_t limit)
 {
     if (value < min_value && limit >= std::numeric_limits<std::int32_t>::max()) // only the type's limit
-        throw validation_error(field, texts::say("Enter a number that is at least {least}."),
+        throw validation_error(field, texts::msg("Enter a number that is at least {least}."),
             {{"least", std::to_string(min_value)}});
     if (value < min_value || value > limit)
-        throw validation_error(field, texts::say("Enter a number between {least} and {max}."),
+        throw validation_error(field, texts::msg("Enter a number between {least} and {max}."),
             {{"least", std::to_string(min_value)}, {"max", std::to_string(limit)}});
     return value;
 }
@@ -198,10 +198,10 @@ std::int64_t validate_stepik_id(std::string_view text, const std::string& field)
     const bool is_lesson =
         name.starts_with("lesson") || (name == "scope_id" && text.find("/lesson") != text.npos);
     const bool is_course = name.starts_with("course") || name == "scope_id";
-    const auto what = is_lesson   ? input::stepik_entity::lesson
-                      : is_course ? input::stepik_entity::course
-                                  : input::stepik_entity::user;
-    return validate_id(value_or_throw(input::parse_stepik_id(text, what), field), field);
+    const auto entity = is_lesson   ? input::stepik_entity::lesson
+                        : is_course ? input::stepik_entity::course
+                                    : input::stepik_entity::user;
+    return validate_id(value_or_throw(input::parse_stepik_id(text, entity), field), field);
 }
 
 } // namespace coursegate::site

@@ -6,16 +6,16 @@
 
 namespace coursegate::site {
 
-reader reader_of(const visitor& who)
+reader reader_of(const visitor& viewer)
 {
     reader out;
-    out.language = who.language;
-    out.time_zone = who.time_zone;
-    if (!who.user_id.is_nil())
-        out.name = name_or_email(who.first_name, who.email);
-    out.csrf = who.csrf;
-    out.path = who.path;
-    out.is_staff = rights_of(who, right::member).is_staff();
+    out.language = viewer.language;
+    out.time_zone = viewer.time_zone;
+    if (!viewer.user_id.is_nil())
+        out.name = name_or_email(viewer.first_name, viewer.email);
+    out.csrf = viewer.csrf;
+    out.path = viewer.path;
+    out.is_staff = rights_of(viewer, right::member).is_staff();
     return out;
 }
 
@@ -27,41 +27,42 @@ std::string visitor::name() const
 actor visitor::as_actor(const http::request& request) const
 {
     actor out;
-    out.who = name();
+    out.principal = name();
     out.request_id = request.request_id;
     out.traceparent = request.traceparent;
-    if (!through) // otherwise the address is the daemon's
+    if (!via_daemon) // otherwise the address is the daemon's
         out.address = request.remote_address;
     out.api_key_id = api_key_id;
-    out.through = through;
+    out.via_daemon = via_daemon;
     out.on_behalf_of = on_behalf_of;
     return out;
 }
 
-staff_rights rights_of(const visitor& who)
+staff_rights rights_of(const visitor& viewer)
 {
-    return rights_of(who, who.route_needs);
+    return rights_of(viewer, viewer.route_needs);
 }
 
-staff_rights rights_of(const visitor& who, right needed)
+staff_rights rights_of(const visitor& viewer, right required_right)
 {
-    return who.program == admin_token ? all_rights()
-                                      : rights_of(who.roles, who.authors_of, who.teams, needed);
+    return viewer.program == admin_token
+               ? all_rights()
+               : rights_of(viewer.roles, viewer.authors_of, viewer.teams, required_right);
 }
 
-void require_can_view(const visitor& who, std::int64_t course_id)
+void require_can_view(const visitor& viewer, std::int64_t course_id)
 {
-    require_can_view(rights_of(who), course_id);
+    require_can_view(rights_of(viewer), course_id);
 }
 
-void require_can_repair(const visitor& who, std::int64_t course_id)
+void require_can_repair(const visitor& viewer, std::int64_t course_id)
 {
-    require_can_repair(rights_of(who), course_id);
+    require_can_repair(rights_of(viewer), course_id);
 }
 
-void require_can_edit(const visitor& who, std::int64_t course_id)
+void require_can_edit(const visitor& viewer, std::int64_t course_id)
 {
-    require_can_edit(rights_of(who), course_id);
+    require_can_edit(rights_of(viewer), course_id);
 }
 
 } // namespace coursegate::site

@@ -41,10 +41,10 @@ TEST_CASE("what was typed into a form goes back into the page as it is")
 
 TEST_CASE("a form may lack only the inputs that are optional, and has none that are not described")
 {
-    auto f = site::form::parse("reader=Ann&shelf=3");
-    CHECK(field_rejection_of([&] { site::read_fields<loan_form>(f); }) == "missing_field until");
-    CHECK(site::read_fields<loan_form>(f, {"until"}).until.empty());
-    CHECK(field_rejection_of([&] { f.reject_unread_fields(); }) == "unknown_field shelf");
+    auto submitted = site::form::parse("reader=Ann&shelf=3");
+    CHECK(field_rejection_of([&] { site::read_fields<loan_form>(submitted); }) == "missing_field until");
+    CHECK(site::read_fields<loan_form>(submitted, {"until"}).until.empty());
+    CHECK(field_rejection_of([&] { submitted.reject_unread_fields(); }) == "unknown_field shelf");
 }
 
 TEST_CASE("an optional field of a body is checked when it is there, and refused by its whole path")

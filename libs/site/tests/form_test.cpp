@@ -11,10 +11,10 @@ namespace {
 
 // "invalid_value next"
 template <class F>
-std::string rejection_of(F f)
+std::string rejection_of(F action)
 {
     try {
-        f();
+        action();
     }
     catch (const request_error& error) {
         CHECK_FALSE(error.message().empty());
@@ -28,13 +28,13 @@ std::string rejection_of(F f)
 
 TEST_CASE("a form's fields are decoded and asked for by name")
 {
-    auto f = form::parse("email=anna%40example.org&code=123+456%2B789&&next=%D0%9F");
-    CHECK(f.text("email") == "anna@example.org");
-    CHECK(f.text("code") == "123 456+789");
-    CHECK(f.text_or("next", "/") == "П");
-    CHECK(f.text_or("other", "/") == "/");
-    f.reject_unread_fields();
-    CHECK(rejection_of([&] { f.text("csrf"); }) == "missing_field csrf");
+    auto submitted = form::parse("email=anna%40example.org&code=123+456%2B789&&next=%D0%9F");
+    CHECK(submitted.text("email") == "anna@example.org");
+    CHECK(submitted.text("code") == "123 456+789");
+    CHECK(submitted.text_or("next", "/") == "П");
+    CHECK(submitted.text_or("other", "/") == "/");
+    submitted.reject_unread_fields();
+    CHECK(rejection_of([&] { submitted.text("csrf"); }) == "missing_field csrf");
     auto empty = form::parse("");
     empty.reject_unread_fields();
     auto flag = form::parse("all");
@@ -53,10 +53,10 @@ TEST_CASE("a malformed form is rejected without echoing its content")
           "invalid_value ");
     CHECK(rejection_of([] { form::parse("a=" + std::string(form::anonymous_limits.bytes - 2, 'x')); }) ==
           "(accepted)");
-    std::string many;
+    std::string many_fields;
     for (int i = 0; i < 65; ++i)
-        many += "f" + std::to_string(i) + "=&";
-    CHECK(rejection_of([&] { form::parse(many); }) == "invalid_value ");
+        many_fields += "f" + std::to_string(i) + "=&";
+    CHECK(rejection_of([&] { form::parse(many_fields); }) == "invalid_value ");
     auto f = form::parse("email=x&emial=hush");
     f.text("email");
     CHECK(rejection_of([&] { f.reject_unread_fields(); }) == "unknown_field emial");
@@ -79,15 +79,15 @@ TEST_CASE("a rejected form is refilled and alone expanded, with the error at its
 <label>Sum <input name="sum" value="a checked > b" aria-describedby="help"></label><input type="password" name="pin">
 <input type="checkbox" name="a" checked><input type="checkbox" name="b"><textarea name="note">old</textarea>
 <select name="in"><option value="r" selected>R</option><option value="e">E</option></select></form></details></div>)";
-    const submitted_fields sent{"/pay", {{"id", "2"}, {"once", "old"}, {"sum", "\"><9"}, {"pin", "1234"},
-                                            {"b", "on"}, {"note", "</textarea>"}, {"in", "e"}}};
-    CHECK(refill_form(page, sent, "sum") == R"(<div>
+    const submitted_fields submitted{"/pay", {{"id", "2"}, {"once", "old"}, {"sum", "\"><9"}, {"pin", "1234"},
+                                                 {"b", "on"}, {"note", "</textarea>"}, {"in", "e"}}};
+    CHECK(refill_form(page, submitted, "sum") == R"(<div>
 <details><form method="post" action="/pay"><input type="hidden" name="id" value="1"><input name="sum" value="5"></form></details>
 <details open><form method="post" action="/pay#a"><input type="hidden" name="id" value="2"><input type="hidden" name="once" value="new">
 <p class="error" role="alert" id="form-error">Too <b>much</b></p><label>Sum <input name="sum" value="&quot;&gt;&lt;9" aria-describedby="help form-error" aria-invalid="true" autofocus></label><input type="password" name="pin">
 <input type="checkbox" name="a"><input type="checkbox" name="b" checked><textarea name="note">&lt;/textarea&gt;</textarea>
 <select name="in"><option value="r">R</option><option value="e" selected>E</option></select></form></details></div>)");
-    CHECK(refill_form(page, sent, "").find(R"(action="/pay#a"><p class="error")") != std::string::npos);
+    CHECK(refill_form(page, submitted, "").find(R"(action="/pay#a"><p class="error")") != std::string::npos);
     // The row that was meant is gone: no other row gets its sum.
     CHECK(refill_form(page, {"/pay", {{"id", "3"}, {"sum", "9"}}}, "sum") == page);
 }

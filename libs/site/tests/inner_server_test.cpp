@@ -22,12 +22,12 @@ slices::slice test_slice()
 {
     slices::slice out;
     out.service = "guest-list";
-    const auto add = [&](const char* method, const char* path, slices::audience who) {
-        slices::route r;
-        r.method = method;
-        r.path = path;
-        r.open_to = who;
-        out.routes.push_back(r);
+    const auto add = [&](const char* method, const char* path, slices::audience open_to) {
+        slices::route route;
+        route.method = method;
+        route.path = path;
+        route.open_to = open_to;
+        out.routes.push_back(route);
     };
     add("GET", "/guests", slices::audience::students);
     add("POST", "/guests", slices::audience::students);
@@ -43,10 +43,10 @@ const pages& test_pages()
     return all;
 }
 
-async::task<http::response> show_guests(http::request&, const visitor& who)
+async::task<http::response> show_guests(http::request&, const visitor& viewer)
 {
     const nlohmann::json data{{"guest", "<Boris>"}, {"wide", true}};
-    co_return to_response(test_pages().render_content("guests", data, reader_of(who)));
+    co_return to_response(test_pages().render_content("guests", data, reader_of(viewer)));
 }
 
 async::task<http::response> add_guest(http::request& request, const visitor&)
@@ -57,25 +57,27 @@ async::task<http::response> add_guest(http::request& request, const visitor&)
     co_return http::response::redirect("/guests");
 }
 
-async::task<http::response> list_guests(http::request& request, const visitor& who)
+async::task<http::response> list_guests(http::request& request, const visitor& viewer)
 {
     if (request.query.get("wrong"))
         throw invalid("wrong", "This is wrong.");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return http::response::json(
-        200, {{"who", by.who}, {"address", by.address}, {"request", by.request_id}});
+        200, {{"who", by.principal}, {"address", by.address}, {"request", by.request_id}});
 }
 
-async::task<http::response> handle_provider_call(http::request& request, const visitor& who)
+async::task<http::response> handle_provider_call(http::request& request, const visitor& viewer)
 {
-    co_return http::response::text(200, request.body + (who.is_authenticated() ? " known" : " stranger"));
+    co_return http::response::text(200, request.body + (viewer.is_authenticated() ? " known" : " stranger"));
 }
 
 async::task<http::response> stream_handler(http::request&, const visitor&)
 {
     http::response out;
     out.headers.set("Content-Type", "text/event-stream");
-    out.stream = [](http::stream_writer& to) -> async::task<void> { co_await to.write("data: Boris\n\n"); };
+    out.stream = [](http::stream_writer& writer) -> async::task<void> {
+        co_await writer.write("data: Boris\n\n");
+    };
     co_return out;
 }
 
@@ -95,10 +97,10 @@ std::vector<inner_route> test_routes()
 caller sample_caller(const std::string& language = "en")
 {
     caller out;
-    out.who.user_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f").value();
-    out.who.first_name = "Anna";
-    out.who.language = language;
-    out.who.time_zone = "UTC";
+    out.viewer.user_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f").value();
+    out.viewer.first_name = "Anna";
+    out.viewer.language = language;
+    out.viewer.time_zone = "UTC";
     out.address = "203.0.113.7";
     out.request_id = "r-1";
     return out;
@@ -123,15 +125,15 @@ struct guest_list
     http::client_response send_signed(const std::string& method, const std::string& target,
         const std::string& body = {}, const std::optional<caller>& by = sample_caller())
     {
-        http::client_request r;
-        r.method = method;
-        r.url = "http://127.0.0.1:" + std::to_string(server.port()) + target;
-        r.body = body;
+        http::client_request request;
+        request.method = method;
+        request.url = "http://127.0.0.1:" + std::to_string(server.port()) + target;
+        request.body = body;
         if (by)
-            announce_body(token, target, r);
+            announce_body(token, target, request);
         if (by)
-            r.headers.set(std::string(caller_header), sign_caller(token, {method, target, body}, *by));
-        return testkit::run(loop, [&] { return web.send(r); }).value();
+            request.headers.set(std::string(caller_header), sign_caller(token, {method, target, body}, *by));
+        return testkit::run(loop, [&] { return web.send(request); }).value();
     }
 };
 
@@ -151,72 +153,73 @@ TEST_CASE("a daemon's page is a part in the reader's language, which web-gateway
 
 TEST_CASE("a request error is a page for people and JSON for programs")
 {
-    guest_list d;
-    const auto page = d.send_signed("POST", "/guests", "Boris", sample_caller("uk"));
+    guest_list daemon;
+    const auto page = daemon.send_signed("POST", "/guests", "Boris", sample_caller("uk"));
     CHECK(page.status == 400);
-    const auto why = parse_page_part(page.body);
-    REQUIRE(why);
-    CHECK(why->title == "Перевірте, що ви ввели");
-    CHECK(why->body.find("Електронна пошта: ") != std::string::npos);
+    const auto error_page = parse_page_part(page.body);
+    REQUIRE(error_page);
+    CHECK(error_page->title == "Перевірте, що ви ввели");
+    CHECK(error_page->body.find("Електронна пошта: ") != std::string::npos);
 
-    const auto json = d.send_signed("GET", "/v1/guests?wrong=1");
+    const auto json = daemon.send_signed("GET", "/v1/guests?wrong=1");
     CHECK(json.status == 400);
     CHECK(nlohmann::json::parse(json.body) ==
           nlohmann::json{{"error", "invalid_value"}, {"field", "wrong"}, {"message", "This is wrong."}});
 
-    const auto away = d.send_signed("POST", "/guests", "away");
-    CHECK(away.status == 503);
-    CHECK(away.headers.get("Retry-After") == "5");
-    CHECK(parse_page_part(away.body));
+    const auto unavailable = daemon.send_signed("POST", "/guests", "away");
+    CHECK(unavailable.status == 503);
+    CHECK(unavailable.headers.get("Retry-After") == "5");
+    CHECK(parse_page_part(unavailable.body));
 }
 
 TEST_CASE("a handler gets the actor and address, as the audit log names them")
 {
-    guest_list d;
-    const auto reply = d.send_signed("GET", "/v1/guests");
+    guest_list daemon;
+    const auto reply = daemon.send_signed("GET", "/v1/guests");
     CHECK(nlohmann::json::parse(reply.body) ==
           nlohmann::json{{"who", "user/018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f"}, {"address", "203.0.113.7"},
               {"request", "r-1"}});
     CHECK(reply.headers.has("ETag"));
-    CHECK(d.send_signed("POST", "/guests", "Bo").headers.get("Location") == "/guests");
-    CHECK(d.send_signed("GET", "/guests/stream").body == "data: Boris\n\n");
-    CHECK(d.send_signed("POST", "/hooks/door/north", "\x01raw", caller{}).body == "\x01raw stranger");
+    CHECK(daemon.send_signed("POST", "/guests", "Bo").headers.get("Location") == "/guests");
+    CHECK(daemon.send_signed("GET", "/guests/stream").body == "data: Boris\n\n");
+    CHECK(daemon.send_signed("POST", "/hooks/door/north", "\x01raw", caller{}).body == "\x01raw stranger");
 }
 
 TEST_CASE("only web-gateway is served")
 {
-    guest_list d;
-    CHECK(d.send_signed("GET", "/v1/guests", {}, std::nullopt).status == 401);
+    guest_list daemon;
+    CHECK(daemon.send_signed("GET", "/v1/guests", {}, std::nullopt).status == 401);
     http::client_request other;
-    other.url = "http://127.0.0.1:" + std::to_string(d.server.port()) + "/v1/guests";
+    other.url = "http://127.0.0.1:" + std::to_string(daemon.server.port()) + "/v1/guests";
     other.headers.set(
         std::string(caller_header), sign_caller(token, {"GET", "/guests", ""}, sample_caller()));
-    CHECK(testkit::run(d.loop, [&] { return d.web.send(other); }).value().status == 401);
+    CHECK(testkit::run(daemon.loop, [&] { return daemon.web.send(other); }).value().status == 401);
 }
 
 TEST_CASE("a daemon reads more than 4 KB only where web-gateway has announced them")
 {
-    guest_list d;
-    for (const auto& r : test_slice().routes) {
-        INFO(r.path);
-        const auto target = r.path.substr(0, r.path.find('{')) + (r.path.ends_with('}') ? "north" : "");
-        CHECK(d.send_signed(r.method, target, std::string(5000, 'a'), std::nullopt).status == 413);
+    guest_list daemon;
+    for (const auto& route : test_slice().routes) {
+        INFO(route.path);
+        const auto target =
+            route.path.substr(0, route.path.find('{')) + (route.path.ends_with('}') ? "north" : "");
+        CHECK(daemon.send_signed(route.method, target, std::string(5000, 'a'), std::nullopt).status == 413);
     }
     const std::string secret_path = "/hooks/door/north";
     const std::string long_body(300'000, 'a');
-    CHECK(d.send_signed("POST", secret_path, long_body, caller{}).body.size() == long_body.size() + 9);
+    CHECK(daemon.send_signed("POST", secret_path, long_body, caller{}).body.size() == long_body.size() + 9);
 
     const auto announced = [&](const base::secret& key, const std::string& target, std::size_t bytes,
                                int age) {
-        http::client_request r;
-        r.method = "POST";
-        r.url = "http://127.0.0.1:" + std::to_string(d.server.port()) + secret_path;
-        r.body = std::string(bytes, 'b');
-        announce_body(key, target, r, base::now() - std::chrono::seconds(age));
-        r.body = std::string(long_body.size(), 'b');
-        r.headers.set(std::string(caller_header),
+        http::client_request request;
+        request.method = "POST";
+        request.url = "http://127.0.0.1:" + std::to_string(daemon.server.port()) + secret_path;
+        request.body = std::string(bytes, 'b');
+        announce_body(key, target, request, base::now() - std::chrono::seconds(age));
+        request.body = std::string(long_body.size(), 'b');
+        request.headers.set(std::string(caller_header),
             sign_caller(token, {"POST", secret_path, long_body}, sample_caller()));
-        return testkit::run(d.loop, [&] { return d.web.send(r); }).value().status;
+        return testkit::run(daemon.loop, [&] { return daemon.web.send(request); }).value().status;
     };
     CHECK(
         announced(token, secret_path, long_body.size(), 0) == 401); // read, and not the body that was signed
@@ -228,20 +231,20 @@ TEST_CASE("a daemon reads more than 4 KB only where web-gateway has announced th
 
 TEST_CASE("a daemon tells web-gateway, and nobody else, whether a provider's URL is valid")
 {
-    guest_list d;
-    CHECK(d.send_signed("OPTIONS", "/hooks/door/north", {}, caller{}).status == 204);
-    CHECK(d.send_signed("OPTIONS", "/hooks/door/south", {}, caller{}).status == 404);
-    CHECK(d.send_signed("OPTIONS", "/hooks/door/north", {}, std::nullopt).status == 401);
+    guest_list daemon;
+    CHECK(daemon.send_signed("OPTIONS", "/hooks/door/north", {}, caller{}).status == 204);
+    CHECK(daemon.send_signed("OPTIONS", "/hooks/door/south", {}, caller{}).status == 404);
+    CHECK(daemon.send_signed("OPTIONS", "/hooks/door/north", {}, std::nullopt).status == 401);
 }
 
 TEST_CASE("an eavesdropper can neither modify a header of a signed request nor replay it")
 {
-    guest_list d;
+    guest_list daemon;
     const auto status_of = [&](const http::client_request& r) {
-        return testkit::run(d.loop, [&] { return d.web.send(r); }).value().status;
+        return testkit::run(daemon.loop, [&] { return daemon.web.send(r); }).value().status;
     };
     http::client_request received;
-    received.url = "http://127.0.0.1:" + std::to_string(d.server.port()) + "/v1/guests";
+    received.url = "http://127.0.0.1:" + std::to_string(daemon.server.port()) + "/v1/guests";
     received.headers.set("Content-Type", "application/json");
     received.headers.set("Idempotency-Key", "seven");
     received.headers.set("If-Match", "\"1\"");

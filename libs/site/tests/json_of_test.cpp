@@ -22,9 +22,9 @@ struct price
 {
     int cents = 0;
 };
-json json_of(const price& p)
+json json_of(const price& value)
 {
-    return std::to_string(p.cents) + " cents";
+    return std::to_string(value.cents) + " cents";
 }
 
 struct book
@@ -45,16 +45,16 @@ const char* const id = "018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f";
 
 TEST_CASE("a response has the members that are described, and no others")
 {
-    library::book b{base::parse_uuid(library::id).value(), 7};
+    library::book book{base::parse_uuid(library::id).value(), 7};
     json expected{{"book_id", library::id}, {"number", 7}, {"bound", "paperback"}, {"lent_for", 90},
         {"due_at", nullptr}, {"prices", json::array()}};
-    CHECK(site::json_of(b) == expected);
+    CHECK(site::json_of(book) == expected);
 
-    b.due_at = base::parse_iso8601("2026-01-02T03:04:05Z").value();
-    b.prices = {{150}};
+    book.due_at = base::parse_iso8601("2026-01-02T03:04:05Z").value();
+    book.prices = {{150}};
     expected["due_at"] = "2026-01-02T03:04:05.000000Z";
     expected["prices"].push_back("150 cents"); // by the json_of() of its own namespace
-    CHECK(site::json_of(b) == expected);
+    CHECK(site::json_of(book) == expected);
 }
 
 TEST_CASE("an empty text, 0 and the nil uuid are null only where that is asked for")

@@ -46,17 +46,18 @@ TEST_CASE("markup becomes Telegram's tags", "[markdown]")
 TEST_CASE(
     "emoji and joined letters arrive whole through every kind of field, and are never cut", "[markdown]")
 {
-    for (const std::string one : {"👩\u200D💻", "❤\uFE0F", "❤\uFE0F\u200D🔥", "👨🏽\u200D🏫", "1\uFE0F\u20E3",
-             "ℹ\uFE0F", "©\uFE0F", "🇺🇦", "🏴\U000E0067\U000E0062\U000E0073\U000E0063\U000E0074\U000E007F",
-             "ی\u200C", "葛\U000E0100", "о\u0301"})
+    for (const std::string emoji :
+        {"👩\u200D💻", "❤\uFE0F", "❤\uFE0F\u200D🔥", "👨🏽\u200D🏫", "1\uFE0F\u20E3", "ℹ\uFE0F", "©\uFE0F",
+            "🇺🇦", "🏴\U000E0067\U000E0062\U000E0073\U000E0063\U000E0074\U000E007F", "ی\u200C", "葛\U000E0100",
+            "о\u0301"})
     {
-        const auto text = one + one + one;
+        const auto text = emoji + emoji + emoji;
         CHECK(validate_line(text, "title", 100) == text);
         CHECK(validate_form_line(text, "title", 100) == text);
         CHECK(validate_plain_text(text, "text", 100) == text);
         CHECK(markdown_to_html(validate_markdown(text, "text", 100), 2) == "<p>" + text + "</p>\n");
-        for (auto limit = utf8_length(one) + 1; limit <= 2 * utf8_length(one); ++limit)
-            CHECK(input::shorten(text, limit) == one + "…");
+        for (auto limit = utf8_length(emoji) + 1; limit <= 2 * utf8_length(emoji); ++limit)
+            CHECK(input::shorten(text, limit) == emoji + "…");
     }
     CHECK(input::clean_text("\u200D\uFE0F ad\u200Dmi\uFE0Fn\U000E0067\U000E007F Ан\u200Cна") == "admin Анна");
     CHECK(input::fold_for_comparison("❤\uFE0F") == "❤");

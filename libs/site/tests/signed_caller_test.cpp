@@ -20,20 +20,20 @@ const signed_request post{"POST", "/admin/webhooks?page=2", "name=a&csrf=b"};
 caller caller_to_sign()
 {
     caller out;
-    out.who.user_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f").value();
-    out.who.session_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90").value();
-    out.who.email = "anna@example.org";
-    out.who.first_name = "Анна";
-    out.who.language = "uk";
-    out.who.time_zone = "Europe/Kyiv";
-    out.who.csrf = "0123abcd";
-    out.who.roles = {"student", "author"};
-    out.who.authors_of = {247644, 300001};
-    out.who.scopes = {"courses"};
-    out.who.api_key_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e91").value();
-    out.who.through = "telegram-bot";
-    out.who.on_behalf_of = "boris@example.org";
-    out.who.auth = {"password", noon - 5min, noon - 4min, true, noon};
+    out.viewer.user_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f").value();
+    out.viewer.session_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e90").value();
+    out.viewer.email = "anna@example.org";
+    out.viewer.first_name = "Анна";
+    out.viewer.language = "uk";
+    out.viewer.time_zone = "Europe/Kyiv";
+    out.viewer.csrf = "0123abcd";
+    out.viewer.roles = {"student", "author"};
+    out.viewer.authors_of = {247644, 300001};
+    out.viewer.scopes = {"courses"};
+    out.viewer.api_key_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e91").value();
+    out.viewer.via_daemon = "telegram-bot";
+    out.viewer.on_behalf_of = "boris@example.org";
+    out.viewer.auth = {"password", noon - 5min, noon - 4min, true, noon};
     out.address = "203.0.113.7";
     out.request_id = "r-1";
     return out;
@@ -41,13 +41,13 @@ caller caller_to_sign()
 
 std::string sample_signed_header()
 {
-    static const auto one = sign_caller(signing_token, post, caller_to_sign(), noon);
-    return one;
+    static const auto header = sign_caller(signing_token, post, caller_to_sign(), noon);
+    return header;
 }
 
-bool is_accepted(const signed_request& r, const std::string& h, base::time_point now = noon)
+bool is_accepted(const signed_request& request, const std::string& header, base::time_point now = noon)
 {
-    return read_caller(signing_token, r, h, now).has_value();
+    return read_caller(signing_token, request, header, now).has_value();
 }
 
 } // namespace
@@ -58,20 +58,20 @@ TEST_CASE("a signed caller carries everything that pages and permissions need")
     REQUIRE(read);
     // Signed again it is the same word for word: nothing was lost on the way.
     CHECK(sign_caller(signing_token, post, *read, noon) == sample_signed_header());
-    CHECK(read->who.email == "anna@example.org");
-    CHECK(read->who.first_name == "Анна");
-    CHECK(read->who.auth.signed_in_at == noon - 5min);
+    CHECK(read->viewer.email == "anna@example.org");
+    CHECK(read->viewer.first_name == "Анна");
+    CHECK(read->viewer.auth.signed_in_at == noon - 5min);
     CHECK(read->address == "203.0.113.7");
-    CHECK(rights_of(read->who).can_edit(247644));
-    CHECK_FALSE(rights_of(read->who).can_edit(1));
+    CHECK(rights_of(read->viewer).can_edit(247644));
+    CHECK_FALSE(rights_of(read->viewer).can_edit(1));
 }
 
 TEST_CASE("a tampered caller header is rejected")
 {
-    const auto whole = sample_signed_header();
-    const auto dot = whole.find('.');
-    const auto payload = nlohmann::json::parse(base::from_base64(whole.substr(0, dot)).value());
-    const auto changed = [&](nlohmann::json all) { return base::to_base64(all.dump()) + whole.substr(dot); };
+    const auto header = sample_signed_header();
+    const auto dot = header.find('.');
+    const auto payload = nlohmann::json::parse(base::from_base64(header.substr(0, dot)).value());
+    const auto changed = [&](nlohmann::json all) { return base::to_base64(all.dump()) + header.substr(dot); };
     CHECK(payload.size() == 5);
     for (const auto& [name, value] : payload.items()) {
         auto other = payload;
@@ -87,8 +87,8 @@ TEST_CASE("a tampered caller header is rejected")
     }
     for (const auto* broken : {"", ".", "x", "a.b"})
         CHECK_FALSE(is_accepted(post, broken));
-    CHECK_FALSE(is_accepted(post, whole.substr(0, whole.size() - 1)));
-    CHECK_FALSE(read_caller(base::secret("another daemon's"), post, whole, noon));
+    CHECK_FALSE(is_accepted(post, header.substr(0, header.size() - 1)));
+    CHECK_FALSE(read_caller(base::secret("another daemon's"), post, header, noon));
     CHECK_FALSE(
         read_caller(base::secret(), post, sign_caller(base::secret(), post, caller_to_sign(), noon), noon));
 }

@@ -11,10 +11,10 @@ using namespace coursegate::site;
 namespace {
 
 template <class F>
-std::string refused_field(F f)
+std::string refused_field(F action)
 {
     try {
-        f();
+        action();
     }
     catch (const request_error& error) {
         CHECK(error.kind() == error_kind::invalid);
@@ -111,11 +111,12 @@ TEST_CASE("numbers, ids and times outside their range are rejected with the fiel
 
 TEST_CASE("a form error is in the reader's language, and never has the name of a field")
 {
-    const pages p(files{});
+    const pages site_pages(files{});
     for (const auto kind : {error_kind::invalid, error_kind::conflict, error_kind::outdated})
         for (const auto code : slug::general)
             for (const auto* field : {"title", "id", "ticket_types[0].capacity"}) {
-                const auto text = form_error_text(p, "ru", request_error(kind, code, "For the API.", field));
+                const auto text =
+                    form_error_text(site_pages, "ru", request_error(kind, code, "For the API.", field));
                 CAPTURE(code, text);
                 CHECK(text.find_first_of("abcdefghijklmnopqrstuvwxyz") == text.npos);
             }
@@ -124,6 +125,6 @@ TEST_CASE("a form error is in the reader's language, and never has the name of a
         FAIL("accepted");
     }
     catch (const request_error& error) {
-        CHECK(form_error_text(p, "ru", error) == "Введите число от 1 до 100.");
+        CHECK(form_error_text(site_pages, "ru", error) == "Введите число от 1 до 100.");
     }
 }

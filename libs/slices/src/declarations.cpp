@@ -74,13 +74,13 @@ void add_migrations(slice& declared, const migration_folder& folder)
     for (const auto& schema : declared.schemas) {
         std::set<std::string_view> numbers;
         for (const auto& file : files_below(root + schema + "/")) {
-            const auto where = fmt::format("{}{}/{}", root, schema, file.path);
-            require_format(where, "file name", std::string(file.path), folder.file_form);
+            const auto location = fmt::format("{}{}/{}", root, schema, file.path);
+            require_format(location, "file name", std::string(file.path), folder.file_form);
             const auto number = file.path.substr(0, file.path.find('_'));
             if (consists_of(number, "0"))
-                throw_invalid(where, "the number 0 is reserved for the built-in migrations");
+                throw_invalid(location, "the number 0 is reserved for the built-in migrations");
             if (!numbers.insert(number).second)
-                throw_invalid(where, "another migration has the same number");
+                throw_invalid(location, "another migration has the same number");
             add(schema, file);
         }
     }
@@ -104,15 +104,15 @@ std::vector<slice> read_slices(const module_set* modules)
         const auto parts = split_declaration(file.path, "/slice.json");
         if (!parts || !file.path.starts_with(services_folder))
             continue;
-        auto one = read_slice(std::string(file.path),
+        auto declared = read_slice(std::string(file.path),
             std::string(parts->first.substr(services_folder.size())), file.content, modules);
-        if (one.is_module && modules != nullptr && !modules->contains(one.service)) {
-            disabled.push_back(std::move(one));
+        if (declared.is_module && modules != nullptr && !modules->contains(declared.service)) {
+            disabled.push_back(std::move(declared));
             continue;
         }
-        add_migrations(one, versioned_folder);
-        add_migrations(one, repeatable_folder);
-        out.push_back(std::move(one));
+        add_migrations(declared, versioned_folder);
+        add_migrations(declared, repeatable_folder);
+        out.push_back(std::move(declared));
     }
     link_slices(out);
     for (const auto& one : disabled)
@@ -120,9 +120,9 @@ std::vector<slice> read_slices(const module_set* modules)
     return out;
 }
 
-std::string replace_char(std::string text, char from, char to)
+std::string replace_char(std::string text, char from, char replacement)
 {
-    std::replace(text.begin(), text.end(), from, to);
+    std::replace(text.begin(), text.end(), from, replacement);
     return text;
 }
 
@@ -130,14 +130,15 @@ std::string replace_char(std::string text, char from, char to)
 
 bool slice::extends(std::string_view point) const
 {
-    return std::ranges::any_of(extensions, [&](const extension& one) { return one.point == point; });
+    return std::ranges::any_of(
+        extensions, [&](const extension& candidate) { return candidate.point == point; });
 }
 
-bool slice::may_audit(std::string_view what) const
+bool slice::may_audit(std::string_view action) const
 {
-    const auto subject = what.substr(0, what.find('.'));
-    return std::any_of(
-        audits.begin(), audits.end(), [&](const std::string& one) { return one == what || one == subject; });
+    const auto subject = action.substr(0, action.find('.'));
+    return std::any_of(audits.begin(), audits.end(),
+        [&](const std::string& pattern) { return pattern == action || pattern == subject; });
 }
 
 int slice::extra_connections_beside(int pool_size) const
@@ -183,9 +184,9 @@ const std::vector<slice>& slices_for(const module_set& modules)
 
 const slice& find(const std::string& service)
 {
-    for (const auto& one : is_enabled(service) ? enabled_slices() : all())
-        if (one.service == service)
-            return one;
+    for (const auto& declared : is_enabled(service) ? enabled_slices() : all())
+        if (declared.service == service)
+            return declared;
     throw std::logic_error("no service '" + service + "' has a slice.json in this build");
 }
 
@@ -199,8 +200,8 @@ amqp::topology topology_of(const slice& declared)
 amqp::topology full_topology()
 {
     amqp::topology out;
-    for (const auto& one : enabled_slices())
-        out.queues.insert(out.queues.end(), one.queues.begin(), one.queues.end());
+    for (const auto& declared : enabled_slices())
+        out.queues.insert(out.queues.end(), declared.queues.begin(), declared.queues.end());
     return out;
 }
 
@@ -209,14 +210,14 @@ std::vector<db::migration> migrations()
     std::vector<db::migration> out;
     // A module requires more modules in all than any module that it requires, so that number orders them.
     std::map<std::size_t, std::vector<const slice*>> by_rank;
-    for (const auto& one : enabled_slices())
-        by_rank[one.is_module ? with_required({one.service}).size() : 0].push_back(&one);
+    for (const auto& declared : enabled_slices())
+        by_rank[declared.is_module ? with_required({declared.service}).size() : 0].push_back(&declared);
     for (const auto& [rank, group] : by_rank) {
-        for (const auto* one : group)
-            for (const auto& point : one->extension_points)
+        for (const auto* declared : group)
+            for (const auto& point : declared->extension_points)
                 out.push_back(extension_point_migration(point));
-        for (const auto* one : group)
-            out.insert(out.end(), one->migrations.begin(), one->migrations.end());
+        for (const auto* declared : group)
+            out.insert(out.end(), declared->migrations.begin(), declared->migrations.end());
     }
     std::ranges::stable_partition(out, [](const db::migration& m) { return !m.is_repeatable(); });
     return out;

@@ -14,10 +14,10 @@ namespace {
 
 std::atomic<const std::vector<slice>*> selection{nullptr}; // null: all slices
 
-module_set modules_among(const std::vector<slice>& some)
+module_set modules_among(const std::vector<slice>& declared)
 {
     module_set out;
-    for (const auto& s : some)
+    for (const auto& s : declared)
         if (s.is_module)
             out.insert(s.service);
     return out;

@@ -25,9 +25,10 @@ const extension_point& find_extension_point(std::string_view view)
 // Leaving out the views of an installed module would open the courses that it reserves.
 void require_installed_are_enabled(db::transaction& tx)
 {
-    for (const auto& one : installed_modules(tx))
-        if (!is_enabled(one))
-            throw std::runtime_error(fmt::format("the module {} is installed, but MODULES omits it", one));
+    for (const auto& module_name : installed_modules(tx))
+        if (!is_enabled(module_name))
+            throw std::runtime_error(
+                fmt::format("the module {} is installed, but MODULES omits it", module_name));
 }
 
 } // namespace

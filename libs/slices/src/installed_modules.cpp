@@ -45,15 +45,17 @@ module_set installed_but_disabled(db::transaction& tx)
 void lock_tables_against_writes(db::transaction& tx, const module_set& modules)
 {
     db::set_short_lock_timeout(tx);
-    for (const auto& one : modules)
-        if (const auto tables = data_tables(tx, find(one)); !tables.empty())
+    for (const auto& module_name : modules)
+        if (const auto tables = data_tables(tx, find(module_name)); !tables.empty())
             tx.exec_script(fmt::format("lock table {} in exclusive mode", fmt::join(tables, ", ")));
 }
 
 // The same run may be about to install other modules, whose views do not exist yet.
 void keep_only_enabled_extensions(db::transaction& tx)
 {
-    const auto is_missing = [&](const extension& one) { return tx.exec(select_relation, one.view).empty(); };
+    const auto is_missing = [&](const extension& candidate) {
+        return tx.exec(select_relation, candidate.view).empty();
+    };
     for (const auto& s : enabled_slices())
         for (const auto& point : s.extension_points) {
             if (tx.exec(select_filled_point, point.view).empty())
@@ -67,8 +69,9 @@ void keep_only_enabled_extensions(db::transaction& tx)
 void drop_modules(db::transaction& tx, const module_set& modules)
 {
     auto unused_roles = daemon_roles(tx);
-    for (const auto& one : modules)
-        tx.exec_script(fmt::format("drop schema if exists {} cascade", fmt::join(find(one).schemas, ", ")));
+    for (const auto& module_name : modules)
+        tx.exec_script(
+            fmt::format("drop schema if exists {} cascade", fmt::join(find(module_name).schemas, ", ")));
     for (const auto& role : daemon_roles(tx))
         unused_roles.erase(role);
     for (const auto& role : unused_roles)
@@ -102,10 +105,10 @@ std::vector<std::string> tables_with_data(db::transaction& tx, const slice& decl
 void require_removable(db::transaction& tx)
 {
     std::vector<std::string> reasons;
-    for (const auto& one : installed_but_disabled(tx))
-        if (const auto tables = tables_with_data(tx, find(one)); !tables.empty())
-            reasons.push_back(fmt::format(
-                "{} cannot be disabled, because it contains data ({})", one, fmt::join(tables, ", ")));
+    for (const auto& module_name : installed_but_disabled(tx))
+        if (const auto tables = tables_with_data(tx, find(module_name)); !tables.empty())
+            reasons.push_back(fmt::format("{} cannot be disabled, because it contains data ({})", module_name,
+                fmt::join(tables, ", ")));
     if (!reasons.empty())
         throw std::runtime_error(fmt::format("{}. Keep {} in MODULES. Nothing was changed",
             fmt::join(reasons, "; "), reasons.size() == 1 ? "it" : "them"));
@@ -125,8 +128,8 @@ module_set remove_disabled_modules(db::session& owner)
         keep_only_enabled_extensions(tx);
         drop_modules(tx, removed);
     });
-    for (const auto& one : removed)
-        log::info("module removed", {{"module", one}});
+    for (const auto& module_name : removed)
+        log::info("module removed", {{"module", module_name}});
     return removed;
 }
 

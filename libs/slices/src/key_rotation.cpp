@@ -51,7 +51,7 @@ tally reencrypt_pages(
                     " where t.ctid = n.place",
             column.table, column.column);
     tally out;
-    std::vector<std::string> positions, boxes;
+    std::vector<std::string> positions, ciphertexts;
     for (const auto& stored :
         tx.exec({"slices.select_old_boxes", select, db::plan_each_call}, fmt::format("({},0)", first),
             fmt::format("({},0)", first + pages_at_once), db::bytea_param(mark)))
@@ -61,15 +61,15 @@ tally reencrypt_pages(
         const auto plain = keys.decrypt(owner, db::get_bytes(stored, "box"));
         if (plain.has_value()) {
             positions.push_back(db::get<std::string>(stored, "place"));
-            boxes.push_back(keys.encrypt(owner, *plain));
+            ciphertexts.push_back(keys.encrypt(owner, *plain));
         }
         else {
             ++out.undecryptable;
         }
     }
     if (!positions.empty())
-        tx.exec(
-            {"slices.seal_boxes_anew", update, db::plan_each_call}, positions, db::bytea_array_param(boxes));
+        tx.exec({"slices.seal_boxes_anew", update, db::plan_each_call}, positions,
+            db::bytea_array_param(ciphertexts));
     out.reencrypted = static_cast<std::int64_t>(positions.size());
     out.pages = db::get<std::int64_t>(tx.exec(count_pages, column.table)[0], "pages");
     return out;
@@ -83,11 +83,11 @@ async::task<void> load_lookup_key(db::pool& db, const slice& declared, base::key
     const base::encryption_context owner{table, "key_ciphertext", "t"};
     const auto fresh = keys.encrypt(owner, base::secret(base::random_bytes(32)));
     const auto known = keys.encrypt(owner, keys.lookup_key());
-    const auto box = co_await db.transact([&](db::transaction& tx) {
+    const auto ciphertext = co_await db.transact([&](db::transaction& tx) {
         return db::get_bytes(
             tx.exec(save_lookup_key, db::bytea_param(fresh), db::bytea_param(known))[0], "key_ciphertext");
     });
-    auto key = keys.decrypt(owner, box);
+    auto key = keys.decrypt(owner, ciphertext);
     if (!key.has_value())
         throw base::bad_configuration(
             "SECRET_KEY does not match this database: " + key.error().detail +
@@ -99,13 +99,13 @@ async::task<void> load_lookup_key(db::pool& db, const slice& declared, base::key
 async::task<void> reencrypt_columns(db::pool& db, const slice& declared, const base::keyring& keys)
 {
     tally all;
-    for (const auto& column : declared.boxes) {
-        tally one;
-        for (std::int64_t page = 0; page == 0 || page < one.pages; page += pages_at_once) {
-            one = co_await db.transact(
+    for (const auto& column : declared.encrypted_columns) {
+        tally column_tally;
+        for (std::int64_t page = 0; page == 0 || page < column_tally.pages; page += pages_at_once) {
+            column_tally = co_await db.transact(
                 [&](db::transaction& tx) { return reencrypt_pages(tx, column, keys, page); });
-            all.reencrypted += one.reencrypted;
-            all.undecryptable += one.undecryptable;
+            all.reencrypted += column_tally.reencrypted;
+            all.undecryptable += column_tally.undecryptable;
         }
     }
     if (all.reencrypted > 0 || all.undecryptable > 0)

@@ -7,9 +7,9 @@
 
 namespace coursegate::slices {
 
-void throw_invalid(const std::string& where, const std::string& what)
+void throw_invalid(const std::string& location, const std::string& problem)
 {
-    throw std::logic_error(where + ": " + what);
+    throw std::logic_error(location + ": " + problem);
 }
 
 // Written by hand: every daemon checks more than a hundred names at start-up, and compiling regular
@@ -24,16 +24,16 @@ bool is_snake_case_name(std::string_view text)
     return consists_of(text, "abcdefghijklmnopqrstuvwxyz0123456789_") && text.front() >= 'a';
 }
 
-void require_format(
-    const std::string& where, const std::string& member, const std::string& text, const text_format& format)
+void require_format(const std::string& location, const std::string& member, const std::string& text,
+    const text_format& format)
 {
     if (!format.matches(text))
         throw_invalid(
-            where, fmt::format("{} '{}' must have the same format as '{}'", member, text, format.example));
+            location, fmt::format("{} '{}' must have the same format as '{}'", member, text, format.example));
 }
 
-object_reader::object_reader(std::string file, std::string at, const nlohmann::json& object)
-    : file_(std::move(file)), at_(std::move(at)), object_(object)
+object_reader::object_reader(std::string file, std::string json_path, const nlohmann::json& object)
+    : file_(std::move(file)), at_(std::move(json_path)), object_(object)
 {
     if (!object.is_object())
         slices::throw_invalid(file_, (at_.empty() ? "it" : at_) + " must be an object");
@@ -44,15 +44,15 @@ std::string object_reader::path_of(const char* name) const
     return at_.empty() ? name : at_ + "." + name;
 }
 
-void object_reader::throw_invalid(const char* name, const std::string& what) const
+void object_reader::throw_invalid(const char* name, const std::string& problem) const
 {
-    slices::throw_invalid(file_, path_of(name) + " " + what);
+    slices::throw_invalid(file_, path_of(name) + " " + problem);
 }
 
-void object_reader::reject_unknown(const std::set<std::string_view>& known) const
+void object_reader::reject_unknown(const std::set<std::string_view>& known_keys) const
 {
     for (const auto& [name, unused] : object_.items())
-        if (!known.contains(name))
+        if (!known_keys.contains(name))
             throw_invalid(name.c_str(), "is not a known field");
 }
 
@@ -88,10 +88,10 @@ std::vector<std::string> object_reader::texts(const char* name, const text_forma
     if (!found->is_array())
         throw_invalid(name, "must be a list of strings");
     std::set<std::string> seen;
-    for (const auto& one : *found) {
-        if (!one.is_string())
+    for (const auto& element : *found) {
+        if (!element.is_string())
             throw_invalid(name, "must be a list of strings");
-        out.push_back(one.get<std::string>());
+        out.push_back(element.get<std::string>());
         require_format(file_, path_of(name), out.back(), format);
         if (!seen.insert(out.back()).second)
             throw_invalid(name, "names '" + out.back() + "' twice");

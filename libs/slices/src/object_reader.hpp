@@ -12,7 +12,7 @@
 
 namespace coursegate::slices {
 
-[[noreturn]] void throw_invalid(const std::string& where, const std::string& what);
+[[noreturn]] void throw_invalid(const std::string& location, const std::string& problem);
 
 // The required format of a text, with an example for the error message.
 struct text_format
@@ -25,18 +25,18 @@ struct text_format
 bool is_snake_case_name(std::string_view text);
 bool consists_of(std::string_view text, std::string_view allowed); // false for an empty text
 
-void require_format(
-    const std::string& where, const std::string& member, const std::string& text, const text_format& format);
+void require_format(const std::string& location, const std::string& member, const std::string& text,
+    const text_format& format);
 
 // One JSON object of the file, while it is being read.
 class object_reader
 {
 public:
-    // `at`: the object's path in the file, "routes[2]"; empty for the root. Must not outlive `object`.
-    object_reader(std::string file, std::string at, const nlohmann::json& object);
+    // `json_path`: the object's path in the file, "routes[2]"; empty for the root. Must not outlive `object`.
+    object_reader(std::string file, std::string json_path, const nlohmann::json& object);
 
-    // Rejects any member that is not in `known`, as a misspelling.
-    void reject_unknown(const std::set<std::string_view>& known) const;
+    // Rejects any member that is not in `known_keys`, as a misspelling.
+    void reject_unknown(const std::set<std::string_view>& known_keys) const;
 
     bool has(const char* name) const;
     std::string text(
@@ -51,7 +51,7 @@ public:
         const std::function<void(const object_reader&, const char*)>& read) const;
     object_reader object(const char* name) const; // required
 
-    [[noreturn]] void throw_invalid(const char* name, const std::string& what) const;
+    [[noreturn]] void throw_invalid(const char* name, const std::string& problem) const;
 
 private:
     const nlohmann::json* find(const char* name) const;

@@ -93,9 +93,9 @@ std::string_view schema_of(std::string_view relation)
     return relation.substr(0, relation.find('.'));
 }
 
-bool has(const std::vector<std::string>& all, std::string_view one)
+bool has(const std::vector<std::string>& all, std::string_view value)
 {
-    return std::find(all.begin(), all.end(), one) != all.end();
+    return std::find(all.begin(), all.end(), value) != all.end();
 }
 
 std::string slice_json_path(const slice& declared)
@@ -210,27 +210,27 @@ std::string read_own_view(const object_reader& reader, const char* member, const
 void read_navigation(const object_reader& reader, slice& out)
 {
     reader.reject_unknown({"path", "title", "for", "location", "only_with"});
-    navigation_entry one{
+    navigation_entry entry{
         reader.text("path", path_form), reader.text("title", title_form), read_audience(reader)};
     if (reader.has("location"))
-        one.place = *base::find_enum<menu_location>(reader.text("location", location_form));
-    if (one.place == menu_location::course &&
-        std::ranges::count(out.navigation, one.place, &navigation_entry::place) > 0)
+        entry.place = *base::find_enum<menu_location>(reader.text("location", location_form));
+    if (entry.place == menu_location::course &&
+        std::ranges::count(out.navigation, entry.place, &navigation_entry::place) > 0)
         reader.throw_invalid(
             "location", "must not be 'course' again: a module may add only one tab to a course");
     if (reader.has("only_with")) {
-        one.only_with = reader.text("only_with", name_form);
-        if (one.place != menu_location::health)
+        entry.only_with = reader.text("only_with", name_form);
+        if (entry.place != menu_location::health)
             reader.throw_invalid("only_with", "is allowed only on entries whose location is 'health'");
     }
-    const auto leads_here = [&](const route& r) { return r.method == "GET" && r.path == one.path; };
-    const auto target = std::ranges::find_if(out.routes, leads_here);
+    const auto is_target = [&](const route& r) { return r.method == "GET" && r.path == entry.path; };
+    const auto target = std::ranges::find_if(out.routes, is_target);
     if (target == out.routes.end())
-        reader.throw_invalid("path", fmt::format("'{}' is not one of its GET routes", one.path));
-    one.needs = target->needs;
-    if (one.open_to == audience::tools || one.open_to == audience::providers)
+        reader.throw_invalid("path", fmt::format("'{}' is not one of its GET routes", entry.path));
+    entry.needs = target->needs;
+    if (entry.open_to == audience::tools || entry.open_to == audience::providers)
         reader.throw_invalid("for", "must not be 'tools' or 'providers'");
-    out.navigation.push_back(std::move(one));
+    out.navigation.push_back(std::move(entry));
 }
 
 api_scope read_scope(const object_reader& reader)
@@ -358,9 +358,9 @@ void read_storage(const object_reader& reader, slice& out)
     for (const auto* table : {"call_budgets", "call_holders", "inbox", "idempotency_keys", "leases",
              "lookup_key", "mail_bounces", "mail_queue"})
         out.disposable.push_back(first + "." + table);
-    out.boxes = builtin_encrypted_columns(first);
+    out.encrypted_columns = builtin_encrypted_columns(first);
     reader.for_each_object("encrypted_columns",
-        [&](const object_reader& b) { out.boxes.push_back(read_encrypted_column(b, out)); });
+        [&](const object_reader& b) { out.encrypted_columns.push_back(read_encrypted_column(b, out)); });
     reader.for_each_object("extension_points",
         [&](const object_reader& p) { out.extension_points.push_back(read_extension_point(p, out)); });
     out.extensions.push_back({out.service, first + ".v_handled", "accounts.v_handled_messages"});
@@ -402,11 +402,11 @@ void read_integrations(const object_reader& reader, const module_set* modules, s
         reader.throw_invalid("integrations", "is allowed only in core slices");
     reader.for_each_key(
         "integrations", service_form, [&](const object_reader& integrations, const char* with) {
-            const auto one = integrations.object(with);
-            one.reject_unknown({"reads", "publishes", "queues", "work_items", "routes", "navigation", "calls",
-                "problem_kinds", "extends"});
+            const auto integration = integrations.object(with);
+            integration.reject_unknown({"reads", "publishes", "queues", "work_items", "routes", "navigation",
+                "calls", "problem_kinds", "extends"});
             if (modules == nullptr || modules->contains(with))
-                read_connections(one, out);
+                read_connections(integration, out);
         });
 }
 
@@ -425,16 +425,17 @@ void read_audits(const object_reader& reader, slice& out)
 class owners
 {
 public:
-    void claim_unique_name(const slice& declared, const std::string& what, const std::string& name)
+    void claim_unique_name(const slice& declared, const std::string& category, const std::string& name)
     {
-        if (const auto [known, fresh] = by_name_.emplace(what + " '" + name + "'", declared.service); !fresh)
+        if (const auto [known, fresh] = by_name_.emplace(category + " '" + name + "'", declared.service);
+            !fresh)
             throw_invalid(slice_json_path(declared),
                 fmt::format("{} already belongs to {}", known->first, known->second));
     }
 
-    bool has(const std::string& what, const std::string& name) const
+    bool has(const std::string& category, const std::string& name) const
     {
-        return by_name_.contains(what + " '" + name + "'");
+        return by_name_.contains(category + " '" + name + "'");
     }
 
 private:
@@ -446,12 +447,12 @@ void check_path_conflicts(const slice& declared, const std::vector<slice>& all)
     for (const auto& other : all) {
         if (other.service == declared.service)
             return; // later slices compare themselves with this slice
-        for (const auto& mine : declared.routes)
-            for (const auto& theirs : other.routes)
-                if (patterns_overlap(mine.path, theirs.path))
+        for (const auto& own_route : declared.routes)
+            for (const auto& other_route : other.routes)
+                if (patterns_overlap(own_route.path, other_route.path))
                     throw_invalid(
                         slice_json_path(declared), fmt::format("the path '{}' conflicts with '{}' of {}",
-                                                       mine.path, theirs.path, other.service));
+                                                       own_route.path, other_route.path, other.service));
     }
 }
 

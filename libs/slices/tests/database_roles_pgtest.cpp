@@ -38,12 +38,12 @@ std::vector<relation> relations(db::session& owner)
 
 // Runs one statement and rolls it back. "" when it got past the rights (whatever it then met), else the
 // refusal.
-std::string permission_error(db::session& s, const std::string& sql)
+std::string permission_error(db::session& session, const std::string& sql)
 {
     struct undo
     {};
     try {
-        s.transact([&](db::transaction& tx) {
+        session.transact([&](db::transaction& tx) {
             tx.exec_script(sql);
             throw undo{};
         });
@@ -64,16 +64,16 @@ std::string permission_error(db::session& s, const std::string& sql)
     return {};
 }
 
-bool contains(const std::vector<std::string>& all, const std::string& one)
+bool contains(const std::vector<std::string>& all, const std::string& value)
 {
-    return std::find(all.begin(), all.end(), one) != all.end();
+    return std::find(all.begin(), all.end(), value) != all.end();
 }
 
 // A role of this test's own: roles belong to the server, and other tests run beside this one.
 struct own_role
 {
-    explicit own_role(testkit::database& d)
-        : data(d), name("test_role_" + base::to_hex(base::random_bytes(6)))
+    explicit own_role(testkit::database& database)
+        : data(database), name("test_role_" + base::to_hex(base::random_bytes(6)))
     {}
     ~own_role()
     {
@@ -89,11 +89,11 @@ struct own_role
 
     db::settings login(const std::string& password) const
     {
-        db::settings s;
+        db::settings settings;
         const auto url = data.url();
         const auto host = url.substr(url.find('@'));
-        s.url = base::secret("postgresql://" + name + ":" + base::percent_encode(password) + host);
-        return s;
+        settings.url = base::secret("postgresql://" + name + ":" + base::percent_encode(password) + host);
+        return settings;
     }
 
     testkit::database& data;
@@ -117,49 +117,49 @@ TEST_CASE("each role can do its own work and is rejected everything else", "[slo
     const auto all = relations(data.owner());
     REQUIRE_FALSE(all.empty());
 
-    for (const auto& s : slices::all()) {
-        INFO("as " << s.role());
-        db::session me(data.settings_as(s.service));
+    for (const auto& slice : slices::all()) {
+        INFO("as " << slice.role());
+        db::session me(data.settings_as(slice.service));
 
-        for (const auto& view : s.reads) {
+        for (const auto& view : slice.reads) {
             INFO("declared: " << view);
             CHECK(std::any_of(all.begin(), all.end(),
                 [&](const relation& r) { return r.qualified_name() == view && r.kind != "r"; }));
         }
 
-        for (const auto& r : all) {
-            INFO(r.qualified_name());
-            const bool own = contains(s.schemas, r.schema);
+        for (const auto& role : all) {
+            INFO(role.qualified_name());
+            const bool own = contains(slice.schemas, role.schema);
             const auto may = [&](const std::string& sql) { return permission_error(me, sql).empty(); };
-            if (r.kind == "S") {
-                CHECK(may("select nextval('" + r.qualified_name() + "')") == own);
-                CHECK_FALSE(may("select setval('" + r.qualified_name() + "', 1)"));
+            if (role.kind == "S") {
+                CHECK(may("select nextval('" + role.qualified_name() + "')") == own);
+                CHECK_FALSE(may("select setval('" + role.qualified_name() + "', 1)"));
                 continue;
             }
-            const bool is_table = r.kind == "r" || r.kind == "p";
-            const bool writes = own && is_table && r.name != "schema_migrations";
-            CHECK(may("select 1 from " + r.qualified_name() + " limit 0") ==
-                  (own || contains(s.reads, r.qualified_name())));
-            const bool changes = writes && !contains(s.append_only, r.qualified_name());
-            CHECK(may("delete from " + r.qualified_name() + " where false") == changes);
+            const bool is_table = role.kind == "r" || role.kind == "p";
+            const bool writes = own && is_table && role.name != "schema_migrations";
+            CHECK(may("select 1 from " + role.qualified_name() + " limit 0") ==
+                  (own || contains(slice.reads, role.qualified_name())));
+            const bool changes = writes && !contains(slice.append_only, role.qualified_name());
+            CHECK(may("delete from " + role.qualified_name() + " where false") == changes);
             if (is_table)
                 CHECK(
                     may("do $$ begin execute (select format('update %s set %I = %I where false', '" +
-                        r.qualified_name() + "', attname, attname) from pg_attribute where attrelid = '" +
-                        r.qualified_name() +
+                        role.qualified_name() + "', attname, attname) from pg_attribute where attrelid = '" +
+                        role.qualified_name() +
                         "'::regclass and attnum > 0 and attgenerated = '' and attidentity = '' and not attisdropped"
                         " limit 1); end $$") == changes);
-            CHECK(may("insert into " + r.qualified_name() + " default values") == writes);
+            CHECK(may("insert into " + role.qualified_name() + " default values") == writes);
             if (is_table) {
-                CHECK_FALSE(may("truncate " + r.qualified_name()));
-                CHECK_FALSE(may("alter table " + r.qualified_name() + " add column mine int"));
-                CHECK_FALSE(may("drop table " + r.qualified_name()));
-                CHECK_FALSE(may("create index on " + r.qualified_name() + " ((1))"));
+                CHECK_FALSE(may("truncate " + role.qualified_name()));
+                CHECK_FALSE(may("alter table " + role.qualified_name() + " add column mine int"));
+                CHECK_FALSE(may("drop table " + role.qualified_name()));
+                CHECK_FALSE(may("create index on " + role.qualified_name() + " ((1))"));
                 // GRANT without the right to is only a warning: what counts is that nothing was given.
-                CHECK_FALSE(may("grant select on " + r.qualified_name() +
+                CHECK_FALSE(may("grant select on " + role.qualified_name() +
                                 " to public; do $$ begin if not exists (select from pg_class c,"
                                 " aclexplode(c.relacl) a where c.oid = '" +
-                                r.qualified_name() +
+                                role.qualified_name() +
                                 "'::regclass and a.grantee = 0)"
                                 " then raise insufficient_privilege; end if; end $$"));
             }
@@ -184,7 +184,7 @@ TEST_CASE("each role can do its own work and is rejected everything else", "[slo
         CHECK_FALSE(permission_error(me, "select * from pg_authid").empty());
         CHECK_FALSE(permission_error(me, "copy (select 1) to program 'true'").empty());
         for (const auto& other : slices::all())
-            if (&other != &s)
+            if (&other != &slice)
                 CHECK_FALSE(permission_error(me, "set role " + other.role()).empty());
     }
 }
@@ -201,10 +201,10 @@ TEST_CASE("append-only tables are declared, and only the data of deleted account
                        ann + "', 'asked by mail', 'r')");
     });
     const auto why = [&] {
-        constexpr db::statement s{
+        constexpr db::statement statement{
             "test.s", "select coalesce(reason, 'forgotten') as reason from accounts.audit_log"};
         return data.owner().transact(
-            [&](db::transaction& tx) { return db::get<std::string>(tx.exec(s)[0], "reason"); });
+            [&](db::transaction& tx) { return db::get<std::string>(tx.exec(statement)[0], "reason"); });
     };
     const auto forget = "select accounts.erase_user_from_audit_log('" + ann + "')";
     for (const auto& s : slices::all()) {
@@ -303,20 +303,21 @@ TEST_CASE("two databases of one server give the same role its rights at the same
 {
     testkit::database here;
     own_role role(here);
-    testkit::database there; // gone before the role, which could not be dropped while it has rights there
-    const auto& s = slices::all().front();
-    const auto apply_often = [&](testkit::database& d) {
+    testkit::database
+        other_database; // gone before the role, which could not be dropped while it has rights there
+    const auto& slice = slices::all().front();
+    const auto apply_often = [&](testkit::database& database) {
         for (int i = 0; i < 20; ++i)
-            slices::apply_roles(d.owner(), {{s.service, role.name, "first"}});
+            slices::apply_roles(database.owner(), {{slice.service, role.name, "first"}});
     };
-    auto other = std::async(std::launch::async, [&] { apply_often(there); });
+    auto other = std::async(std::launch::async, [&] { apply_often(other_database); });
     CHECK_NOTHROW(apply_often(here));
     CHECK_NOTHROW(other.get());
 
     constexpr db::statement may_use{"test.may_use", "select has_schema_privilege($1, $2, 'usage') as may"};
-    for (auto* const d : {&here, &there})
+    for (auto* const d : {&here, &other_database})
         CHECK(d->owner().transact([&](db::transaction& tx) {
-            return db::get<bool>(tx.exec(may_use, role.name, s.schemas.front())[0], "may");
+            return db::get<bool>(tx.exec(may_use, role.name, slice.schemas.front())[0], "may");
         }));
 }
 
@@ -324,15 +325,15 @@ TEST_CASE("passwords of any characters work, and an empty one leaves the old")
 {
     testkit::database data;
     own_role role(data);
-    const auto& s = slices::all().front();
+    const auto& slice = slices::all().front();
     const std::vector<std::string> passwords{
         "it's \\ a \"pass\" $1 -- ; $$ E'x'", "пароль ' \\ 密", "x'; drop table users; --"};
     for (const auto& password : passwords) {
         INFO(password);
-        slices::apply_roles(data.owner(), {{s.service, role.name, password}});
+        slices::apply_roles(data.owner(), {{slice.service, role.name, password}});
         CHECK_NOTHROW(db::session(role.login(password)));
     }
-    slices::apply_roles(data.owner(), {{s.service, role.name, ""}});
+    slices::apply_roles(data.owner(), {{slice.service, role.name, ""}});
     CHECK_NOTHROW(db::session(role.login(passwords.back())));
     CHECK_THROWS_AS(db::session(role.login("wrong")), db::unavailable);
 }
@@ -341,13 +342,13 @@ TEST_CASE("a role that may do more than a daemon's is rejected")
 {
     testkit::database data;
     own_role role(data);
-    const auto& s = slices::all().front();
+    const auto& slice = slices::all().front();
     data.owner().transact(
         [&](db::transaction& tx) { tx.exec_script("create role " + role.name + " login createrole"); });
-    CHECK_THROWS_AS(slices::apply_roles(data.owner(), {{s.service, role.name, "x"}}), std::runtime_error);
+    CHECK_THROWS_AS(slices::apply_roles(data.owner(), {{slice.service, role.name, "x"}}), std::runtime_error);
 
     constexpr db::statement me{"test.me", "select current_user as me"};
     const auto owner = data.owner().transact(
         [&](db::transaction& tx) { return db::get<std::string>(tx.exec(me)[0], "me"); });
-    CHECK_THROWS_AS(slices::apply_roles(data.owner(), {{s.service, owner, ""}}), std::runtime_error);
+    CHECK_THROWS_AS(slices::apply_roles(data.owner(), {{slice.service, owner, ""}}), std::runtime_error);
 }

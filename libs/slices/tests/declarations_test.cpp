@@ -11,13 +11,13 @@ using namespace coursegate;
 TEST_CASE("every slice.json of the tree is read and its names follow from the service's")
 {
     REQUIRE_FALSE(slices::all().empty());
-    for (const auto& s : slices::all()) {
-        INFO(s.service);
-        CHECK(s.role().starts_with("coursegate_"));
-        CHECK(s.role().find('-') == std::string::npos);
-        CHECK(
-            s.url_variable().find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") == std::string::npos);
-        CHECK(&slices::find(s.service) == &s);
+    for (const auto& slice : slices::all()) {
+        INFO(slice.service);
+        CHECK(slice.role().starts_with("coursegate_"));
+        CHECK(slice.role().find('-') == std::string::npos);
+        CHECK(slice.url_variable().find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_") ==
+              std::string::npos);
+        CHECK(&slices::find(slice.service) == &slice);
     }
     CHECK_THROWS_AS(slices::find("no-such-service"), std::logic_error);
 
@@ -31,16 +31,16 @@ TEST_CASE("every slice.json of the tree is read and its names follow from the se
 
 TEST_CASE("the built-in migrations come first, in the first schema and only there")
 {
-    for (const auto& s : slices::all()) {
-        INFO(s.service);
-        REQUIRE_FALSE(s.migrations.empty());
-        CHECK(s.migrations[0].schema == s.schemas[0]);
-        CHECK(s.migrations[0].name == "0000_call_budgets.sql");
-        CHECK(std::all_of(s.migrations.begin(), s.migrations.end(),
-            [&](const auto& m) { return !m.name.starts_with("0000") || m.schema == s.schemas[0]; }));
-        for (std::size_t i = 1; i < s.migrations.size(); ++i)
-            if (s.migrations[i].schema == s.migrations[i - 1].schema)
-                CHECK(s.migrations[i - 1].name < s.migrations[i].name);
+    for (const auto& slice : slices::all()) {
+        INFO(slice.service);
+        REQUIRE_FALSE(slice.migrations.empty());
+        CHECK(slice.migrations[0].schema == slice.schemas[0]);
+        CHECK(slice.migrations[0].name == "0000_call_budgets.sql");
+        CHECK(std::all_of(slice.migrations.begin(), slice.migrations.end(),
+            [&](const auto& m) { return !m.name.starts_with("0000") || m.schema == slice.schemas[0]; }));
+        for (std::size_t i = 1; i < slice.migrations.size(); ++i)
+            if (slice.migrations[i].schema == slice.migrations[i - 1].schema)
+                CHECK(slice.migrations[i - 1].name < slice.migrations[i].name);
     }
 }
 
@@ -60,14 +60,14 @@ TEST_CASE("each queue's binding is published by somebody, each view read belongs
         published.insert(s.publishes.begin(), s.publishes.end());
         owned.insert(s.schemas.begin(), s.schemas.end());
     }
-    for (const auto& s : slices::all()) {
-        INFO(s.service);
-        for (const auto& q : s.queues)
+    for (const auto& slice : slices::all()) {
+        INFO(slice.service);
+        for (const auto& q : slice.queues)
             for (const auto& key : q.bindings) {
                 INFO(q.name << " <- " << key);
                 CHECK(published.contains(key));
             }
-        for (const auto& view : s.reads) {
+        for (const auto& view : slice.reads) {
             INFO("reads " << view);
             CHECK(owned.contains(view.substr(0, view.find('.'))));
         }
@@ -79,10 +79,10 @@ TEST_CASE("the whole topology is the sum of the services', each queue once")
     std::size_t queues = 0;
     for (const auto& s : slices::all())
         queues += slices::topology_of(s).queues.size();
-    const auto whole = slices::full_topology();
-    CHECK(whole.queues.size() == queues);
+    const auto topology = slices::full_topology();
+    CHECK(topology.queues.size() == queues);
     std::set<std::string> names;
-    for (const auto& q : whole.queues) {
+    for (const auto& q : topology.queues) {
         CHECK(names.insert(q.name).second);
         CHECK(q.dead_letter_route);
     }

@@ -28,10 +28,10 @@ TEST_CASE("without modules there are four daemons, five schemas, and only their 
         for (const auto& m : slices::migrations())
             schemas.insert(m.schema);
         CHECK(schemas == std::set<std::string>{"access", "accounts", "catalog", "learning", "telegram"});
-        for (const auto& q : slices::full_topology().queues) {
-            CHECK(slices::is_enabled(q.name.substr(0, q.name.find('.'))));
-            CHECK(q.name != "telegram-bot.stars");
-            CHECK(std::ranges::count(q.bindings, "order_paid.v1") == 0);
+        for (const auto& queue : slices::full_topology().queues) {
+            CHECK(slices::is_enabled(queue.name.substr(0, queue.name.find('.'))));
+            CHECK(queue.name != "telegram-bot.stars");
+            CHECK(std::ranges::count(queue.bindings, "order_paid.v1") == 0);
         }
     }
     CHECK(slices::enabled_modules() == slices::all_modules());

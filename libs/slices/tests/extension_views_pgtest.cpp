@@ -57,26 +57,27 @@ struct extension_fixture
 
 TEST_CASE("an extension view is the union of the slices' views, with their names, as slices come and go")
 {
-    extension_fixture m;
-    m.rebuild_view({});
-    CHECK(m.all_rows(m.data.owner()).empty());
-    m.rebuild_view(shop_alone);
-    CHECK(m.all_rows(m.data.owner()) == "shop 5 order 7 purchase by rule");
-    m.rebuild_view(both);
-    CHECK(m.all_rows(m.data.owner()) == "raffle 6 61 order 7 purchase, shop 5 order 7 purchase by rule");
-    m.rebuild_view(shop_alone);
-    m.run_sql("drop schema raffles cascade");
-    CHECK(m.all_rows(m.data.owner()) == "shop 5 order 7 purchase by rule");
-    m.rebuild_view({});
-    CHECK(m.all_rows(m.data.owner()).empty());
+    extension_fixture fixture;
+    fixture.rebuild_view({});
+    CHECK(fixture.all_rows(fixture.data.owner()).empty());
+    fixture.rebuild_view(shop_alone);
+    CHECK(fixture.all_rows(fixture.data.owner()) == "shop 5 order 7 purchase by rule");
+    fixture.rebuild_view(both);
+    CHECK(fixture.all_rows(fixture.data.owner()) ==
+          "raffle 6 61 order 7 purchase, shop 5 order 7 purchase by rule");
+    fixture.rebuild_view(shop_alone);
+    fixture.run_sql("drop schema raffles cascade");
+    CHECK(fixture.all_rows(fixture.data.owner()) == "shop 5 order 7 purchase by rule");
+    fixture.rebuild_view({});
+    CHECK(fixture.all_rows(fixture.data.owner()).empty());
 }
 
 TEST_CASE("boomstream-grant can read the union, but not the views behind it")
 {
-    extension_fixture m;
-    m.rebuild_view(both);
-    db::session me(m.data.settings_as("boomstream-grant"));
-    CHECK(m.all_rows(me) == "raffle 6 61 order 7 purchase, shop 5 order 7 purchase by rule");
+    extension_fixture fixture;
+    fixture.rebuild_view(both);
+    db::session me(fixture.data.settings_as("boomstream-grant"));
+    CHECK(fixture.all_rows(me) == "raffle 6 61 order 7 purchase, shop 5 order 7 purchase by rule");
     for (const std::string behind : {"shop.v_sold", "shop.orders", "raffles.v_invited"})
         CHECK_THROWS_AS(me.transact([&](db::transaction& tx) { tx.exec_script("select from " + behind); }),
             pqxx::insufficient_privilege);
@@ -84,12 +85,12 @@ TEST_CASE("boomstream-grant can read the union, but not the views behind it")
 
 TEST_CASE("courses for buyers only are those that some slice names, as long as it is there")
 {
-    extension_fixture m;
+    extension_fixture fixture;
     static constexpr db::statement paths{"test.paths",
         "select coalesce(string_agg(slice || path || free_lessons::text, ' '), '') as paths from access.v_reserved_courses"};
     const auto all = [&](const std::vector<slices::extension>& reserving) {
-        slices::rebuild_extension_view(m.data.owner(), "access.v_reserved_courses", reserving);
-        db::session me(m.data.settings_as("boomstream-grant"));
+        slices::rebuild_extension_view(fixture.data.owner(), "access.v_reserved_courses", reserving);
+        db::session me(fixture.data.settings_as("boomstream-grant"));
         return me.transact(
             [](db::transaction& tx) { return db::get<std::string>(tx.exec(paths)[0], "paths"); });
     };
@@ -99,32 +100,33 @@ TEST_CASE("courses for buyers only are those that some slice names, as long as i
 
 TEST_CASE("a view that lacks a column is named, and the union stays as it was")
 {
-    extension_fixture m;
-    m.rebuild_view(shop_alone);
-    m.run_sql("create view raffles.v_half as select user_id, course_id from shop.v_sold");
-    CHECK_THROWS_WITH(m.rebuild_view({{"raffle", "raffles.v_half"}}),
+    extension_fixture fixture;
+    fixture.rebuild_view(shop_alone);
+    fixture.run_sql("create view raffles.v_half as select user_id, course_id from shop.v_sold");
+    CHECK_THROWS_WITH(fixture.rebuild_view({{"raffle", "raffles.v_half"}}),
         Catch::Contains("services/raffle/slice.json") &&
             Catch::Contains("lesson_id, since, until, source, cause, follows_unlock_rules"));
-    CHECK_THROWS_WITH(m.rebuild_view({{"raffle", "raffles.v_none"}}), Catch::Contains("raffles.v_none"));
-    CHECK(m.all_rows(m.data.owner()) == "shop 5 order 7 purchase by rule");
+    CHECK_THROWS_WITH(
+        fixture.rebuild_view({{"raffle", "raffles.v_none"}}), Catch::Contains("raffles.v_none"));
+    CHECK(fixture.all_rows(fixture.data.owner()) == "shop 5 order 7 purchase by rule");
 }
 
 TEST_CASE("rebuilding the union waits for a long reader without blocking other readers")
 {
-    extension_fixture m;
-    m.rebuild_view(shop_alone);
-    db::session slow(m.data.settings_as("boomstream-grant"));
+    extension_fixture fixture;
+    fixture.rebuild_view(shop_alone);
+    db::session slow(fixture.data.settings_as("boomstream-grant"));
     std::future<void> joined;
     slow.transact([&](db::transaction& tx) {
         tx.exec_script("select from access.v_entitlements");
-        m.rebuild_view(shop_alone); // nothing to do, nobody to wait for
-        joined = std::async(std::launch::async, [&] { m.rebuild_view(both); });
-        db::session other(m.data.settings_as("boomstream-grant"));
+        fixture.rebuild_view(shop_alone); // nothing to do, nobody to wait for
+        joined = std::async(std::launch::async, [&] { fixture.rebuild_view(both); });
+        db::session other(fixture.data.settings_as("boomstream-grant"));
         const auto begun = std::chrono::steady_clock::now();
         for (int i = 0; i < 50; ++i)
-            CHECK(m.all_rows(other) == "shop 5 order 7 purchase by rule");
+            CHECK(fixture.all_rows(other) == "shop 5 order 7 purchase by rule");
         CHECK(std::chrono::steady_clock::now() - begun < std::chrono::seconds(10));
     });
     joined.get();
-    CHECK(m.all_rows(m.data.owner()).starts_with("raffle"));
+    CHECK(fixture.all_rows(fixture.data.owner()).starts_with("raffle"));
 }

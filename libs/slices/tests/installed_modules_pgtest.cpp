@@ -47,10 +47,10 @@ TEST_CASE("each module can be added to the core with only what it requires, and 
         const auto modules = slices::with_required({one});
         migrate_to(data, modules);
         CHECK(installed_in(data) == modules);
-        for (const auto& s : slices::slices_for(modules)) {
-            for (const auto& view : s.reads)
+        for (const auto& slice : slices::slices_for(modules)) {
+            for (const auto& view : slice.reads)
                 CHECK_NOTHROW(data.sql("select * from " + view));
-            for (const auto& point : s.extension_points)
+            for (const auto& point : slice.extension_points)
                 CHECK_NOTHROW(data.sql("select * from " + point.view));
         }
     }

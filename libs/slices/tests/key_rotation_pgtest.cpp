@@ -30,7 +30,7 @@ std::vector<encrypted_column> all_encrypted_columns()
 {
     std::vector<encrypted_column> out;
     for (const auto& s : slices::all())
-        out.insert(out.end(), s.boxes.begin(), s.boxes.end());
+        out.insert(out.end(), s.encrypted_columns.begin(), s.encrypted_columns.end());
     return out;
 }
 
@@ -43,7 +43,7 @@ constexpr db::statement other_key_columns{"test.other_key_columns", R"(
     where contype = 'p' and conrelid = $1::regclass and attidentity = '' and attname <> all ($2::text[]))"};
 
 // A row with nothing but its name and its key; returns the name.
-std::string add_row(db::transaction& tx, const encrypted_column& c)
+std::string add_row(db::transaction& tx, const encrypted_column& column)
 {
     tx.exec_script(fmt::format(R"(
         set local session_replication_role = replica; -- neither triggers nor foreign keys
@@ -55,22 +55,22 @@ std::string add_row(db::transaction& tx, const encrypted_column& c)
                   and attnum <> all (select unnest(conkey) from pg_constraint where conrelid = attrelid and contype = 'p')
             loop execute 'alter table {0} ' || what; end loop;
         end $do$)",
-        c.table));
-    auto filled = c.row;
-    for (const auto& r : tx.exec(other_key_columns, c.table, c.row))
+        column.table));
+    auto filled = column.row;
+    for (const auto& r : tx.exec(other_key_columns, column.table, column.row))
         filled.push_back(db::get<std::string>(r, "name"));
     std::vector<std::string> values;
-    for (const auto& r : tx.exec(types_of_columns, c.table, filled)) {
+    for (const auto& r : tx.exec(types_of_columns, column.table, filled)) {
         const auto type = db::get<std::string>(r, "type");
         values.emplace_back(type == "uuid"      ? "'018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e8f'"
                             : type == "text"    ? "'a'"
                             : type == "boolean" ? "true"
                                                 : "7");
     }
-    const auto insert = fmt::format("insert into {} ({}) values ({}) on conflict do nothing", c.table,
+    const auto insert = fmt::format("insert into {} ({}) values ({}) on conflict do nothing", column.table,
         fmt::join(filled, ", "), fmt::join(values, ", "));
     const auto select =
-        fmt::format("select concat_ws('/', {}) as row from {}", fmt::join(c.row, ", "), c.table);
+        fmt::format("select concat_ws('/', {}) as row from {}", fmt::join(column.row, ", "), column.table);
     tx.exec({"test.insert", insert, db::plan_each_call});
     return db::get<std::string>(tx.exec({"test.row", select, db::plan_each_call})[0], "row");
 }
@@ -99,25 +99,25 @@ TEST_CASE("each slice re-encrypts all its columns, and then the old key can be r
     testkit::database data;
     const auto old = make_keyring("o"), both = make_keyring("no"), fresh = make_keyring("n");
     std::map<std::string, std::pair<encrypted_column, std::string>> rows;
-    for (const auto& c : all_encrypted_columns())
+    for (const auto& column : all_encrypted_columns())
         data.owner().transact([&](db::transaction& tx) {
-            const auto row = add_row(tx, c);
-            const auto update = fmt::format("update {} set {} = $1", c.table, c.column);
+            const auto row = add_row(tx, column);
+            const auto update = fmt::format("update {} set {} = $1", column.table, column.column);
             tx.exec({"test.seal", update, db::plan_each_call},
-                db::bytea_param(
-                    old.encrypt({c.table, c.column, row}, base::secret{c.column + " of " + row})));
-            rows[c.table + "." + c.column] = {c, row};
+                db::bytea_param(old.encrypt(
+                    {column.table, column.column, row}, base::secret{column.column + " of " + row})));
+            rows[column.table + "." + column.column] = {column, row};
         });
     const auto count = static_cast<std::int64_t>(rows.size());
     CHECK(data.owner().transact(slices::count_encrypted_by_key) ==
           std::map<std::string, std::int64_t>{{old.current_key_prefix(), count}});
 
-    for (const auto& s : slices::all()) {
+    for (const auto& slice : slices::all()) {
         boost::asio::io_context loop;
-        db::pool db{loop.get_executor(), data.settings_as(s.service)};
+        db::pool db{loop.get_executor(), data.settings_as(slice.service)};
         const auto seal = [&]() -> async::task<void> {
             co_await db.start();
-            co_await slices::reencrypt_columns(db, s, both);
+            co_await slices::reencrypt_columns(db, slice, both);
             co_await db.stop();
         };
         testkit::run(loop, seal);
@@ -126,26 +126,27 @@ TEST_CASE("each slice re-encrypts all its columns, and then the old key can be r
           std::map<std::string, std::int64_t>{{fresh.current_key_prefix(), count}});
     for (const auto& [name, at] : rows) {
         INFO(name);
-        const auto& [c, row] = at;
-        const auto select = fmt::format("select {} as box from {}", c.column, c.table);
-        const auto box = data.owner().transact([&](db::transaction& tx) {
+        const auto& [column, row] = at;
+        const auto select = fmt::format("select {} as box from {}", column.column, column.table);
+        const auto ciphertext = data.owner().transact([&](db::transaction& tx) {
             return db::get_bytes(tx.exec({"test.box", select, db::plan_each_call})[0], "box");
         });
-        CHECK(fresh.decrypt({c.table, c.column, row}, box).value().expose() == c.column + " of " + row);
+        CHECK(fresh.decrypt({column.table, column.column, row}, ciphertext).value().expose() ==
+              column.column + " of " + row);
     }
 }
 
 TEST_CASE("HMACs stay when SECRET_KEY changes, also those from before they had a key of their own")
 {
     testkit::database data;
-    const auto& s = slices::find("boomstream-grant");
+    const auto& slice = slices::find("boomstream-grant");
     boost::asio::io_context loop;
     const auto hmac = [&](const std::string& letters) {
         auto keys = make_keyring(letters);
-        db::pool db{loop.get_executor(), data.settings_as(s.service)};
+        db::pool db{loop.get_executor(), data.settings_as(slice.service)};
         const auto take = [&]() -> async::task<void> {
             co_await db.start();
-            co_await slices::load_lookup_key(db, s, keys);
+            co_await slices::load_lookup_key(db, slice, keys);
             co_await db.stop();
         };
         testkit::run(loop, take);

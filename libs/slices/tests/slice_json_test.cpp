@@ -69,24 +69,24 @@ std::string error_of_all(const std::vector<json>& texts)
 
 TEST_CASE("a slice says what it serves behind web-gateway, and who may call it")
 {
-    const auto s = read(shop);
-    REQUIRE(s.routes.size() == 5);
-    CHECK(s.routes[0].open_to == slices::audience::students);
-    CHECK(s.routes[0].app);
-    CHECK_FALSE(s.routes[1].app);
-    CHECK(s.routes[2].method == "POST");
-    CHECK(s.routes[2].body_limit == 2048);
-    CHECK(s.routes[3].scope == "orders");
-    CHECK(s.routes[4].path == "/hooks/payments/{shop}");
-    CHECK(to_string(s.routes[4].open_to) == "providers");
-    REQUIRE(s.navigation.size() == 1);
-    CHECK(s.navigation[0].title == "Shop");
-    REQUIRE(s.scopes.size() == 1);
-    CHECK(s.scopes[0].open_to == slices::audience::staff);
-    CHECK(s.extends("access.v_entitlements"));
-    CHECK_FALSE(s.extends("access.v_reserved_courses"));
-    CHECK(s.extension_points.at(0).columns.at(0).type == "double precision");
-    CHECK(s.works == std::vector<std::string>{"refund_due.v1"});
+    const auto slice = read(shop);
+    REQUIRE(slice.routes.size() == 5);
+    CHECK(slice.routes[0].open_to == slices::audience::students);
+    CHECK(slice.routes[0].app);
+    CHECK_FALSE(slice.routes[1].app);
+    CHECK(slice.routes[2].method == "POST");
+    CHECK(slice.routes[2].body_limit == 2048);
+    CHECK(slice.routes[3].scope == "orders");
+    CHECK(slice.routes[4].path == "/hooks/payments/{shop}");
+    CHECK(to_string(slice.routes[4].open_to) == "providers");
+    REQUIRE(slice.navigation.size() == 1);
+    CHECK(slice.navigation[0].title == "Shop");
+    REQUIRE(slice.scopes.size() == 1);
+    CHECK(slice.scopes[0].open_to == slices::audience::staff);
+    CHECK(slice.extends("access.v_entitlements"));
+    CHECK_FALSE(slice.extends("access.v_reserved_courses"));
+    CHECK(slice.extension_points.at(0).columns.at(0).type == "double precision");
+    CHECK(slice.works == std::vector<std::string>{"refund_due.v1"});
 }
 
 TEST_CASE("a wrong slice.json is rejected with the name of the file and the member")
@@ -186,10 +186,10 @@ TEST_CASE("an integration counts only while its module is enabled")
         "queues": [{"name": "bot.orders"}], "extends": {"billing.v_goods": "bot.v_goods"}})");
     const bool has_shop = GENERATE(false, true);
     const slices::module_set modules{has_shop ? "shop" : "raffle"};
-    const auto s = slices::read_slice("slice.json", "bot", bot.dump(), &modules);
-    CHECK(s.reads.size() == (has_shop ? 2U : 1U));
-    CHECK(s.queues.size() == (has_shop ? 1U : 0U));
-    CHECK(s.extends("billing.v_goods") == has_shop);
+    const auto slice = slices::read_slice("slice.json", "bot", bot.dump(), &modules);
+    CHECK(slice.reads.size() == (has_shop ? 2U : 1U));
+    CHECK(slice.queues.size() == (has_shop ? 1U : 0U));
+    CHECK(slice.extends("billing.v_goods") == has_shop);
 }
 
 TEST_CASE("invalid JSON is rejected")

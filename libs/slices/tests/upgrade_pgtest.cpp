@@ -35,11 +35,11 @@ struct next_release
 
     next_release()
     {
-        for (const auto& s : slices::all()) {
-            for (const auto& schema : s.schemas)
+        for (const auto& slice : slices::all()) {
+            for (const auto& schema : slice.schemas)
                 migrations.insert(std::ranges::find_if(migrations, &db::migration::is_repeatable),
                     {schema, "9000_columns.sql", add_a_column_to_each_table});
-            points.insert(points.end(), s.extension_points.begin(), s.extension_points.end());
+            points.insert(points.end(), slice.extension_points.begin(), slice.extension_points.end());
         }
         for (auto& point : points) {
             const auto old = std::ranges::find(

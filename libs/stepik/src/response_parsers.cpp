@@ -32,9 +32,9 @@ T value_or_throw(simdjson::simdjson_result<T>&& result)
     return std::move(result).value_unsafe();
 }
 
-base::error bad_response(const char* what, simdjson::error_code code)
+base::error bad_response(const char* context, simdjson::error_code code)
 {
-    return base::fail(stepik_errc::bad_response, std::string(what) + ": " + simdjson::error_message(code));
+    return base::fail(stepik_errc::bad_response, std::string(context) + ": " + simdjson::error_message(code));
 }
 
 // On-demand parsing looks at a value once, so every reader below first asks for the type, and a value of
@@ -174,7 +174,7 @@ simdjson::padded_string_view pad_for_simdjson(std::string& body)
 template <class Take>
 void read_list(od::document& document, std::string_view name, bool& has_next, int& malformed, Take take)
 {
-    bool is_there = false;
+    bool is_present = false;
     for (auto member : value_or_throw(document.get_object())) {
         auto field = value_or_throw(std::move(member));
         const std::string_view key = value_or_throw(field.unescaped_key());
@@ -191,7 +191,7 @@ void read_list(od::document& document, std::string_view name, bool& has_next, in
         else if (key == name) {
             if (value_or_throw(value.type()) != json_type::array)
                 continue;
-            is_there = true;
+            is_present = true;
             for (auto element : value_or_throw(value.get_array())) {
                 od::value item = value_or_throw(std::move(element));
                 if (value_or_throw(item.type()) != json_type::object) {
@@ -202,7 +202,7 @@ void read_list(od::document& document, std::string_view name, bool& has_next, in
             }
         }
     }
-    if (!is_there)
+    if (!is_present)
         throw malformed_json{simdjson::NO_SUCH_FIELD};
 }
 
@@ -592,22 +592,22 @@ base::result<list_response<group_member>> parse_members(std::string& body)
 base::result<list_response<submission>> parse_submissions(std::string& body)
 {
     return parse_objects<submission>(
-        body, "submissions", [](submission& one, std::string_view key, od::value& value) {
+        body, "submissions", [](submission& parsed, std::string_view key, od::value& value) {
             if (key == "id")
-                one.id = read_id(value).value_or(0);
+                parsed.id = read_id(value).value_or(0);
             else if (key == "attempt")
-                one.attempt_id = read_id(value).value_or(0);
+                parsed.attempt_id = read_id(value).value_or(0);
         });
 }
 
 base::result<list_response<submission_attempt>> parse_attempts(std::string& body)
 {
     return parse_objects<submission_attempt>(
-        body, "attempts", [](submission_attempt& one, std::string_view key, od::value& value) {
+        body, "attempts", [](submission_attempt& parsed, std::string_view key, od::value& value) {
             if (key == "id")
-                one.id = read_id(value).value_or(0);
+                parsed.id = read_id(value).value_or(0);
             else if (key == "user")
-                one.user = read_id(value).value_or(0);
+                parsed.user = read_id(value).value_or(0);
         });
 }
 

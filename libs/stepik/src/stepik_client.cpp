@@ -150,10 +150,10 @@ async::task<base::result<base::secret>> stepik_client::token_for(
 
     // A call that waited long may carry keys that the author has since replaced. Use the newest keys.
     if (app.as_of >= entry->keys.as_of) {
-        const bool are_others =
+        const bool have_keys_changed =
             entry->keys.client_id != app.client_id || !(entry->keys.client_secret == app.client_secret);
         entry->keys = app;
-        if (are_others) { // the old keys' token and refusal no longer apply
+        if (have_keys_changed) { // the old keys' token and refusal no longer apply
             if (settings_.registers_secrets)
                 log::register_secret(app.client_secret);
             entry->token = {};

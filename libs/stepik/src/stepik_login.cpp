@@ -24,9 +24,10 @@ constexpr std::int64_t max_token_seconds = 10'000'000;
 // A background job that keeps failing at the same address must not open the circuit for people who sign in.
 constexpr auto upstream = "stepik-sign-in";
 
-base::error request_failed_error(const char* whose, int status)
+base::error request_failed_error(const char* endpoint, int status)
 {
-    return base::fail(stepik_errc::unreachable, std::string(whose) + " answered " + std::to_string(status));
+    return base::fail(
+        stepik_errc::unreachable, std::string(endpoint) + " answered " + std::to_string(status));
 }
 
 // ---- Parsing Stepik's responses, which may have any shape ----
@@ -65,11 +66,11 @@ std::string name_field(const nlohmann::json& object, const char* name)
 std::vector<std::string> verified_emails(const nlohmann::json& reply)
 {
     std::vector<std::string> out;
-    for (const auto& one : array_field(reply, "email-addresses")) {
-        if (!one.is_object() || one.value("is_verified", nlohmann::json()) != true)
+    for (const auto& entry : array_field(reply, "email-addresses")) {
+        if (!entry.is_object() || entry.value("is_verified", nlohmann::json()) != true)
             continue;
-        const auto email = input::parse_email(string_field(one, "email")).value;
-        const bool is_first = one.value("is_primary", nlohmann::json()) == true;
+        const auto email = input::parse_email(string_field(entry, "email")).value;
+        const bool is_first = entry.value("is_primary", nlohmann::json()) == true;
         if (email.has_value())
             out.insert(is_first ? out.begin() : out.end(), *email);
     }
@@ -161,23 +162,23 @@ async::task<base::result<nlohmann::json>> stepik_login::get(std::string path, ba
 async::task<base::result<stepik_visitor>> stepik_login::exchange_code(
     std::string code, std::string redirect_uri, std::string verifier)
 {
-    const auto given = co_await fetch_tokens(std::move(code), std::move(redirect_uri), std::move(verifier));
-    if (!given.has_value())
-        co_return given.error();
-    const auto reply = co_await get("/api/stepics/1", given->access); // always returns the token's owner
+    const auto tokens = co_await fetch_tokens(std::move(code), std::move(redirect_uri), std::move(verifier));
+    if (!tokens.has_value())
+        co_return tokens.error();
+    const auto reply = co_await get("/api/stepics/1", tokens->access); // always returns the token's owner
     if (!reply.has_value())
         co_return reply.error();
     const auto person = first_element(*reply, "users");
     const auto profile = first_element(*reply, "profiles");
     stepik_visitor out;
-    out.who.id = integer_field(person, "id");
-    if (out.who.id <= 0)
+    out.account.id = integer_field(person, "id");
+    if (out.account.id <= 0)
         co_return base::fail(stepik_errc::bad_response, "Stepik did not identify the token owner");
     if (profile.value("is_guest", nlohmann::json()) == true)
         co_return base::fail(stepik_errc::refused, "the Stepik account is a guest account");
-    out.who.first_name = name_field(person, "first_name");
-    out.who.last_name = name_field(person, "last_name");
-    out.tokens = *given;
+    out.account.first_name = name_field(person, "first_name");
+    out.account.last_name = name_field(person, "last_name");
+    out.tokens = *tokens;
     for (const auto& id : array_field(profile, "email_addresses"))
         if (id.is_number_integer() && out.email_ids.size() < max_emails)
             out.email_ids.push_back(id.get<std::int64_t>());
@@ -187,7 +188,7 @@ async::task<base::result<stepik_visitor>> stepik_login::exchange_code(
 async::task<stepik_account> stepik_login::load_account_details(
     stepik_visitor visitor, std::vector<std::int64_t> courses)
 {
-    auto out = std::move(visitor.who);
+    auto out = std::move(visitor.account);
     if (!visitor.email_ids.empty()) {
         const auto reply =
             co_await get("/api/email-addresses?" + ids_query(visitor.email_ids), visitor.tokens.access);

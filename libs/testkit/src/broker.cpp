@@ -23,10 +23,10 @@ struct broker::impl
     amqp::topology topology;
 };
 
-broker::broker(const amqp::topology& wanted, bool settle) : impl_(std::make_unique<impl>())
+broker::broker(const amqp::topology& topology, bool settle) : impl_(std::make_unique<impl>())
 {
     impl_->url = require_env("TEST_AMQP_URL");
-    impl_->topology = wanted;
+    impl_->topology = topology;
     auto& options = impl_->options;
     options.addresses = amqp::parse_addresses(base::secret(impl_->url));
     options.prefix = "test_" + base::to_hex(base::random_bytes(6));
@@ -36,7 +36,7 @@ broker::broker(const amqp::topology& wanted, bool settle) : impl_(std::make_uniq
     options.connect_timeout =
         std::chrono::milliseconds(30'000); // beside other tests a login has taken over 3 s
     options.probe_interval = std::chrono::seconds(2);
-    amqp::declare_topology(options, wanted);
+    amqp::declare_topology(options, topology);
     if (settle)
         std::this_thread::sleep_for(quorum_settle_time);
 }

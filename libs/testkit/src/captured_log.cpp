@@ -41,8 +41,8 @@ std::vector<std::string> captured_log::lines() const
 
 std::ptrdiff_t captured_log::count(std::string_view part) const
 {
-    const auto has_it = [&](const std::string& line) { return line.find(part) != std::string::npos; };
-    return std::ranges::count_if(lines(), has_it);
+    const auto contains_part = [&](const std::string& line) { return line.find(part) != std::string::npos; };
+    return std::ranges::count_if(lines(), contains_part);
 }
 
 } // namespace coursegate::testkit

@@ -83,8 +83,8 @@ std::vector<slices::role_setting> test_roles()
 // clone.
 db::session& cached_session()
 {
-    thread_local db::session one(superuser_settings(require_env("TEST_DATABASE_URL")));
-    return one;
+    thread_local db::session session(superuser_settings(require_env("TEST_DATABASE_URL")));
+    return session;
 }
 
 // Runs CREATE or DROP DATABASE. A test may have broken the session, so retry once on a new connection.
@@ -112,10 +112,10 @@ void fill_template_database(const std::string& url, const test_schema& schema)
 }
 
 // An unfinished template has another name, so after a crash in here the next program removes it.
-void create_template_database(db::session& server, const std::string& url, const std::string& wanted,
-    const std::string& source, const test_schema& schema)
+void create_template_database(db::session& server, const std::string& url,
+    const std::string& name_of_template, const std::string& source, const test_schema& schema)
 {
-    const std::string unfinished = wanted + "_new";
+    const std::string unfinished = name_of_template + "_new";
     server.execute_plain("drop database if exists " + unfinished + " with (force)");
     // In the locale C only ASCII letters have a case, so a query that relies on the locale fails its test.
     server.execute_plain("create database " + unfinished + " template " + source +
@@ -124,8 +124,8 @@ void create_template_database(db::session& server, const std::string& url, const
     // The first connection after a schema change writes the cache file that later connections start from;
     // clones inherit the file.
     db::session(superuser_settings(with_database(url, unfinished))).execute_plain("select");
-    server.execute_plain("alter database " + unfinished + " rename to " + wanted);
-    server.execute_plain("alter database " + wanted + " allow_connections false");
+    server.execute_plain("alter database " + unfinished + " rename to " + name_of_template);
+    server.execute_plain("alter database " + name_of_template + " allow_connections false");
 
     const auto names = server.transact([](db::transaction& tx) {
         std::vector<std::string> out;
@@ -160,22 +160,22 @@ std::string template_name(const test_schema& schema)
 // The name of the template with the current migrations; creates the template if this server has none.
 std::string migrated_template(db::session& server, const std::string& url, const test_schema& schema)
 {
-    auto wanted = template_name(schema);
-    if (database_exists(server, wanted))
-        return wanted;
+    auto name_of_template = template_name(schema);
+    if (database_exists(server, name_of_template))
+        return name_of_template;
     const auto source = schema.sql.empty() ? "template0" : migrated_template(server, url, {});
     // The lock belongs to this program's own session, so it ends with the program at the latest.
     server.transact([](db::transaction& tx) { tx.exec(take_advisory_lock); });
     try {
-        if (!database_exists(server, wanted))
-            create_template_database(server, url, wanted, source, schema);
+        if (!database_exists(server, name_of_template))
+            create_template_database(server, url, name_of_template, source, schema);
     }
     catch (...) {
         server.transact([](db::transaction& tx) { tx.exec(release_advisory_lock); });
         throw;
     }
     server.transact([](db::transaction& tx) { tx.exec(release_advisory_lock); });
-    return wanted;
+    return name_of_template;
 }
 
 } // namespace

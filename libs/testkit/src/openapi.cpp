@@ -36,10 +36,10 @@ nlohmann::json to_json(const YAML::Node& node)
         return nullptr;
     if (text == "true" || text == "false")
         return text == "true";
-    std::int64_t whole = 0;
+    std::int64_t integer = 0;
     const auto* end = text.data() + text.size();
-    if (const auto [at, ec] = std::from_chars(text.data(), end, whole); ec == std::errc() && at == end)
-        return whole;
+    if (const auto [at, ec] = std::from_chars(text.data(), end, integer); ec == std::errc() && at == end)
+        return integer;
     double real = 0;
     if (const auto [at, ec] = std::from_chars(text.data(), end, real); ec == std::errc() && at == end)
         return real;
@@ -94,15 +94,15 @@ openapi::openapi(const std::string& file) : root_(load_openapi_file(file))
         return;
     const auto shared = load_openapi_file(gateway_spec_path);
     for (const auto& kind : shared["components"].items())
-        for (const auto& one : kind.value().items())
-            if (auto& known = root_["components"][kind.key()]; !known.contains(one.key()))
-                known[one.key()] = one.value();
+        for (const auto& entry : kind.value().items())
+            if (auto& known = root_["components"][kind.key()]; !known.contains(entry.key()))
+                known[entry.key()] = entry.value();
 }
 
 const openapi& openapi::instance()
 {
-    static const openapi one(gateway_spec_path);
-    return one;
+    static const openapi instance(gateway_spec_path);
+    return instance;
 }
 
 std::set<std::string> openapi::operations() const
@@ -146,40 +146,40 @@ std::string openapi::validate_response(
 }
 
 std::string openapi::validate_against_schema(
-    const nlohmann::json& schema, const nlohmann::json& value, const std::string& where) const
+    const nlohmann::json& schema, const nlohmann::json& value, const std::string& location) const
 {
     const auto flattened = flatten_schema(schema);
     if (value.is_null())
-        return flattened.value("nullable", false) || !flattened.contains("type") ? "" : where + " is null";
+        return flattened.value("nullable", false) || !flattened.contains("type") ? "" : location + " is null";
     if (flattened.contains("type") && !matches_type(flattened["type"].get<std::string>(), value))
-        return where + " is " + value.type_name() + ", not " + flattened["type"].get<std::string>();
+        return location + " is " + value.type_name() + ", not " + flattened["type"].get<std::string>();
     if (flattened.contains("enum") &&
         std::find(flattened["enum"].begin(), flattened["enum"].end(), value) == flattened["enum"].end())
-        return where + " is " + value.dump() + ", which is not listed";
+        return location + " is " + value.dump() + ", which is not listed";
     if (flattened.contains("pattern") &&
         !std::regex_match(value.get<std::string>(), std::regex(flattened["pattern"].get<std::string>())))
-        return where + " does not match " + flattened["pattern"].get<std::string>();
+        return location + " does not match " + flattened["pattern"].get<std::string>();
     if (flattened.contains("minimum") && value.get<double>() < flattened["minimum"].get<double>())
-        return where + " is too small";
+        return location + " is too small";
     if (value.is_array() && flattened.contains("items"))
         for (std::size_t i = 0; i < value.size(); ++i)
             if (auto error = validate_against_schema(
-                    flattened["items"], value[i], where + "[" + std::to_string(i) + "]");
+                    flattened["items"], value[i], location + "[" + std::to_string(i) + "]");
                 !error.empty())
                 return error;
     if (!value.is_object() || !flattened.contains("properties"))
         return "";
     for (const auto& name : flattened.value("required", nlohmann::json::array()))
         if (!value.contains(name.get<std::string>()))
-            return where + "." + name.get<std::string>() + " is missing";
+            return location + "." + name.get<std::string>() + " is missing";
     for (const auto& entry : value.items()) {
         if (!flattened["properties"].contains(entry.key())) {
             if (flattened.value("additionalProperties", false))
                 continue;
-            return where + "." + entry.key() + " is not described";
+            return location + "." + entry.key() + " is not described";
         }
         if (auto error = validate_against_schema(
-                flattened["properties"][entry.key()], entry.value(), where + "." + entry.key());
+                flattened["properties"][entry.key()], entry.value(), location + "." + entry.key());
             !error.empty())
             return error;
     }
@@ -201,14 +201,14 @@ nlohmann::json openapi::flatten_schema(const nlohmann::json& node) const
     const auto parts = out["allOf"];
     out.erase("allOf");
     for (const auto& part : parts) {
-        const auto one = flatten_schema(part);
-        const auto properties = one.value("properties", nlohmann::json::object());
+        const auto flattened_part = flatten_schema(part);
+        const auto properties = flattened_part.value("properties", nlohmann::json::object());
         for (const auto& p : properties.items())
             out["properties"][p.key()] = p.value();
-        for (const auto& r : one.value("required", nlohmann::json::array()))
+        for (const auto& r : flattened_part.value("required", nlohmann::json::array()))
             out["required"].push_back(r);
-        if (one.contains("type"))
-            out["type"] = one["type"];
+        if (flattened_part.contains("type"))
+            out["type"] = flattened_part["type"];
     }
     return out;
 }

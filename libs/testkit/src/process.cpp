@@ -28,16 +28,16 @@ namespace coursegate::testkit {
 
 namespace {
 
-[[noreturn]] void throw_errno(const std::string& what)
+[[noreturn]] void throw_errno(const std::string& operation)
 {
-    throw std::system_error(errno, std::generic_category(), what);
+    throw std::system_error(errno, std::generic_category(), operation);
 }
 
 std::vector<char*> to_argv(std::vector<std::string>& all)
 {
     std::vector<char*> out;
-    for (auto& one : all)
-        out.push_back(one.data());
+    for (auto& argument : all)
+        out.push_back(argument.data());
     out.push_back(nullptr);
     return out;
 }
@@ -97,10 +97,10 @@ process::process(process_options options) : options_(std::move(options))
 {
     if (options_.output.empty()) {
         std::string path = (std::filesystem::temp_directory_path() / "coursegate-output-XXXXXX").string();
-        const int made = ::mkstemp(path.data());
-        if (made < 0)
+        const int fd = ::mkstemp(path.data());
+        if (fd < 0)
             throw_errno("mkstemp");
-        ::close(made);
+        ::close(fd);
         options_.output = path;
         remove_output_ = true;
     }
@@ -144,11 +144,11 @@ process::process(process_options options) : options_(std::move(options))
     ::close(out);
     ::close(report[1]);
     int why = 0;
-    const auto got = pid_ > 0 ? ::read(report[0], &why, sizeof why) : 0;
+    const auto bytes_read = pid_ > 0 ? ::read(report[0], &why, sizeof why) : 0;
     ::close(report[0]);
     if (pid_ < 0)
         throw std::system_error(fork_error, std::generic_category(), "fork");
-    if (got == static_cast<ssize_t>(sizeof why)) {
+    if (bytes_read == static_cast<ssize_t>(sizeof why)) {
         ::waitpid(pid_, nullptr, 0);
         throw std::system_error(why, std::generic_category(), options_.program);
     }

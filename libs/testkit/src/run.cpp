@@ -43,11 +43,11 @@ async::task<void> yield()
     co_await boost::asio::post(ex, boost::asio::use_awaitable);
 }
 
-bool eventually(std::chrono::milliseconds limit, base::move_only_function<bool()> done)
+bool eventually(std::chrono::milliseconds limit, base::move_only_function<bool()> condition)
 {
     const auto until = std::chrono::steady_clock::now() + limit;
     for (;;) {
-        if (done())
+        if (condition())
             return true;
         if (std::chrono::steady_clock::now() >= until)
             return false;
@@ -55,11 +55,12 @@ bool eventually(std::chrono::milliseconds limit, base::move_only_function<bool()
     }
 }
 
-async::task<bool> eventually_async(std::chrono::milliseconds limit, base::move_only_function<bool()> done)
+async::task<bool> eventually_async(
+    std::chrono::milliseconds limit, base::move_only_function<bool()> condition)
 {
     const auto until = std::chrono::steady_clock::now() + limit;
     for (;;) {
-        if (done())
+        if (condition())
             co_return true;
         if (std::chrono::steady_clock::now() >= until)
             co_return false;

@@ -163,8 +163,8 @@ struct tcp_proxy::impl
     // A link is removed when both directions have ended.
     void remove_link(const std::shared_ptr<link>& proxied)
     {
-        if (!half_done.remove(proxied))
-            half_done.push_back(proxied);
+        if (!half_closed.remove(proxied))
+            half_closed.push_back(proxied);
         else {
             boost::system::error_code ignored;
             proxied->client.close(ignored);
@@ -173,12 +173,12 @@ struct tcp_proxy::impl
         }
     }
 
-    asio::awaitable<void> forward_bytes(std::shared_ptr<link> proxied, bool upwards)
+    asio::awaitable<void> forward_bytes(std::shared_ptr<link> proxied, bool to_server)
     {
-        tcp::socket& from = upwards ? proxied->client : proxied->server;
-        tcp::socket& to = upwards ? proxied->server : proxied->client;
-        std::uint64_t& total = upwards ? sent : received;
-        std::uint64_t& budget = upwards ? sent_until_cut : received_until_cut;
+        tcp::socket& from = to_server ? proxied->client : proxied->server;
+        tcp::socket& destination = to_server ? proxied->server : proxied->client;
+        std::uint64_t& total = to_server ? sent : received;
+        std::uint64_t& budget = to_server ? sent_until_cut : received_until_cut;
         std::array<char, 16 * 1024> chunk;
         for (;;) {
             boost::system::error_code error;
@@ -187,7 +187,7 @@ struct tcp_proxy::impl
             if (error) {
                 boost::system::error_code ignored;
                 if (error == asio::error::eof)
-                    to.shutdown(tcp::socket::shutdown_send, ignored);
+                    destination.shutdown(tcp::socket::shutdown_send, ignored);
                 else
                     proxied->reset();
                 co_return;
@@ -198,7 +198,7 @@ struct tcp_proxy::impl
             }
             while (paused)
                 co_await flow.async_wait(asio::redirect_error(asio::use_awaitable, error));
-            if (!upwards && proxied->responses_ended)
+            if (!to_server && proxied->responses_ended)
                 continue; // swallowed: the client has seen the end already
             const bool last = budget != never && size >= budget;
             if (last)
@@ -206,8 +206,8 @@ struct tcp_proxy::impl
             if (budget != never)
                 budget -= size;
             total += size;
-            co_await asio::async_write(
-                to, asio::buffer(chunk.data(), size), asio::redirect_error(asio::use_awaitable, error));
+            co_await asio::async_write(destination, asio::buffer(chunk.data(), size),
+                asio::redirect_error(asio::use_awaitable, error));
             if (last) {
                 budget = never;
                 // Give the other side time to read the bytes, because the reset discards unread data.
@@ -231,7 +231,7 @@ struct tcp_proxy::impl
     tcp::acceptor acceptor;
     asio::steady_timer flow; // cancelled by resume()
     std::list<std::shared_ptr<link>> links;
-    std::list<std::shared_ptr<link>> half_done;
+    std::list<std::shared_ptr<link>> half_closed;
     bool refusing = false;
     bool paused = false;
     std::chrono::milliseconds pause_each{0};
@@ -269,10 +269,10 @@ void tcp_proxy::reset_connections()
     });
 }
 
-void tcp_proxy::set_refusing(bool on)
+void tcp_proxy::set_refusing(bool is_refusing)
 {
     impl_->run_on_loop([&] {
-        impl_->refusing = on;
+        impl_->refusing = is_refusing;
         return 0;
     });
 }

@@ -12,9 +12,9 @@ using namespace coursegate;
 
 namespace {
 
-std::int64_t query_number(db::session& s, const std::string& sql)
+std::int64_t query_number(db::session& session, const std::string& sql)
 {
-    return s.transact([&](db::transaction& tx) {
+    return session.transact([&](db::transaction& tx) {
         return db::get<std::int64_t>(tx.exec(db::statement{"test.n", sql, db::plan_each_call})[0], "n");
     });
 }
@@ -25,14 +25,14 @@ TEST_CASE("each test has a database of its own, with the core's schemas and role
 {
     testkit::database one, two;
     CHECK(one.url() != two.url());
-    const auto& s = slices::enabled_slices().front();
-    db::session a(one.settings_as(s.service)), b(two.settings_as(s.service));
-    a.transact([](db::transaction& tx) {
+    const auto& slice = slices::enabled_slices().front();
+    db::session first(one.settings_as(slice.service)), second(two.settings_as(slice.service));
+    first.transact([](db::transaction& tx) {
         tx.exec_script("insert into inbox (handler, message_id) values ('h', 'm')");
     });
-    CHECK(query_number(a, "select count(*) as n from inbox") == 1);
-    CHECK(query_number(b, "select count(*) as n from inbox") == 0);
-    CHECK(query_number(one.owner(), "select count(*) as n from " + s.schemas.front() + ".inbox") == 1);
+    CHECK(query_number(first, "select count(*) as n from inbox") == 1);
+    CHECK(query_number(second, "select count(*) as n from inbox") == 0);
+    CHECK(query_number(one.owner(), "select count(*) as n from " + slice.schemas.front() + ".inbox") == 1);
 }
 
 TEST_CASE("an empty database is empty, and a database goes with its object")
@@ -53,17 +53,18 @@ TEST_CASE("an empty database is empty, and a database goes with its object")
 
 TEST_CASE("databases can be made by several threads and programs at once")
 {
-    std::atomic<int> made{0};
+    std::atomic<int> created{0};
     std::vector<std::thread> all;
     for (int i = 0; i < 4; ++i)
         all.emplace_back([&] {
-            testkit::database d;
-            made += query_number(d.owner(), "select count(*) as n from pg_namespace where nspname = '" +
-                                                slices::enabled_slices().front().schemas.front() + "'") == 1;
+            testkit::database database;
+            created += query_number(
+                           database.owner(), "select count(*) as n from pg_namespace where nspname = '" +
+                                                 slices::enabled_slices().front().schemas.front() + "'") == 1;
         });
     for (auto& t : all)
         t.join();
-    CHECK(made == 4);
+    CHECK(created == 4);
 }
 
 TEST_CASE("a case has the core, the modules of its tags, and what they require", "[with-box-office]")

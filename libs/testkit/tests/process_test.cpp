@@ -13,10 +13,10 @@ namespace {
 
 testkit::process_options shell(const std::string& script)
 {
-    testkit::process_options o;
-    o.program = "/bin/sh";
-    o.arguments = {"-c", script};
-    return o;
+    testkit::process_options options;
+    options.program = "/bin/sh";
+    options.arguments = {"-c", script};
+    return options;
 }
 
 } // namespace
@@ -26,27 +26,27 @@ TEST_CASE("a program gets the environment it is given and nothing of the test's 
     ::setenv("TEST_OF_PROCESS", "inherited", 1);
     auto o = shell("echo \"[$GIVEN] [$TEST_OF_PROCESS]\"; echo to-stderr >&2; exit 3");
     o.environment["GIVEN"] = "it's = \"given\"";
-    testkit::process p(o);
-    CHECK(p.wait(10s) == 3);
-    CHECK(p.output().find("[it's = \"given\"] []") != std::string::npos);
-    CHECK(p.output().find("to-stderr") != std::string::npos);
+    testkit::process process(o);
+    CHECK(process.wait(10s) == 3);
+    CHECK(process.output().find("[it's = \"given\"] []") != std::string::npos);
+    CHECK(process.output().find("to-stderr") != std::string::npos);
 }
 
 TEST_CASE("a running program can be watched, killed and waited for")
 {
-    testkit::process p(
+    testkit::process process(
         shell("echo '{\"message\":\"ready\",\"port\":4711,\"host\":\"h\"}'; exec tail -f /dev/null"));
-    CHECK(p.wait_for_output("ready", 10s));
-    CHECK(p.logged_field("ready", "port") == "4711");
-    CHECK(p.logged_field("ready", "host") == "h");
-    CHECK_FALSE(p.logged_field("ready", "none"));
-    CHECK_FALSE(p.logged_field("never", "port"));
-    CHECK(p.running());
-    CHECK_FALSE(p.wait(50ms));
-    p.kill(SIGKILL);
-    CHECK(p.wait(10s) == 128 + SIGKILL);
-    CHECK_FALSE(p.running());
-    p.kill(SIGKILL);
+    CHECK(process.wait_for_output("ready", 10s));
+    CHECK(process.logged_field("ready", "port") == "4711");
+    CHECK(process.logged_field("ready", "host") == "h");
+    CHECK_FALSE(process.logged_field("ready", "none"));
+    CHECK_FALSE(process.logged_field("never", "port"));
+    CHECK(process.running());
+    CHECK_FALSE(process.wait(50ms));
+    process.kill(SIGKILL);
+    CHECK(process.wait(10s) == 128 + SIGKILL);
+    CHECK_FALSE(process.running());
+    process.kill(SIGKILL);
 }
 
 TEST_CASE("stop sends SIGTERM first and SIGKILL later")
@@ -61,9 +61,9 @@ TEST_CASE("stop sends SIGTERM first and SIGKILL later")
 
 TEST_CASE("waiting for output of a program that ended does not take the whole limit")
 {
-    testkit::process p(shell("echo one"));
+    testkit::process process(shell("echo one"));
     const auto began = std::chrono::steady_clock::now();
-    CHECK_FALSE(p.wait_for_output("two", 60s));
+    CHECK_FALSE(process.wait_for_output("two", 60s));
     CHECK(std::chrono::steady_clock::now() - began < 30s);
 }
 
@@ -71,8 +71,8 @@ TEST_CASE("a process ends with the object that started it")
 {
     pid_t pid = 0;
     {
-        testkit::process p(shell("exec tail -f /dev/null"));
-        pid = p.pid();
+        testkit::process process(shell("exec tail -f /dev/null"));
+        pid = process.pid();
         CHECK(::kill(pid, 0) == 0);
     }
     CHECK(::kill(pid, 0) != 0);

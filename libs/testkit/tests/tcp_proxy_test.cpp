@@ -69,9 +69,9 @@ struct client
         asio::write(socket, asio::buffer(text), ignored);
     }
 
-    std::string receive(std::size_t n)
+    std::string receive(std::size_t size)
     {
-        std::string out(n, '\0');
+        std::string out(size, '\0');
         out.resize(asio::read(socket, asio::buffer(out), last_error));
         return out;
     }
@@ -87,9 +87,9 @@ TEST_CASE("bytes pass in both directions and are counted")
 {
     echo_server server;
     testkit::tcp_proxy between("127.0.0.1", server.port());
-    client c(between.port());
-    c.send("hello");
-    CHECK(c.receive(5) == "hello");
+    client client(between.port());
+    client.send("hello");
+    CHECK(client.receive(5) == "hello");
     CHECK(between.open_connections() == 1);
     CHECK(between.accepted_connections() == 1);
     CHECK(between.bytes_sent() == 5);
@@ -100,12 +100,12 @@ TEST_CASE("a cut resets what is open and lets new connections in")
 {
     echo_server server;
     testkit::tcp_proxy between("127.0.0.1", server.port());
-    client c(between.port());
-    c.send("a");
-    CHECK(c.receive(1) == "a");
+    client connection(between.port());
+    connection.send("a");
+    CHECK(connection.receive(1) == "a");
     between.reset_connections();
-    c.receive(1);
-    CHECK(c.last_error == asio::error::connection_reset);
+    connection.receive(1);
+    CHECK(connection.last_error == asio::error::connection_reset);
     CHECK(testkit::eventually(20s, [&] { return between.open_connections() == 0; }));
 
     client again(between.port());
@@ -118,9 +118,9 @@ TEST_CASE("refused connections end at once")
     echo_server server;
     testkit::tcp_proxy between("127.0.0.1", server.port());
     between.set_refusing(true);
-    client c(between.port());
-    c.receive(1);
-    CHECK(c.last_error);
+    client connection(between.port());
+    connection.receive(1);
+    CHECK(connection.last_error);
     between.set_refusing(false);
     client again(between.port());
     again.send("b");
@@ -131,14 +131,14 @@ TEST_CASE("paused bytes wait and then arrive")
 {
     echo_server server;
     testkit::tcp_proxy between("127.0.0.1", server.port());
-    client c(between.port());
-    c.send("a");
-    CHECK(c.receive(1) == "a");
+    client client(between.port());
+    client.send("a");
+    CHECK(client.receive(1) == "a");
     between.pause();
-    c.send("b");
-    CHECK_FALSE(testkit::eventually(100ms, [&] { return c.socket.available() > 0; }));
+    client.send("b");
+    CHECK_FALSE(testkit::eventually(100ms, [&] { return client.socket.available() > 0; }));
     between.resume();
-    CHECK(c.receive(1) == "b");
+    CHECK(client.receive(1) == "b");
 }
 
 TEST_CASE("a delay holds each direction")
@@ -146,10 +146,10 @@ TEST_CASE("a delay holds each direction")
     echo_server server;
     testkit::tcp_proxy between("127.0.0.1", server.port());
     between.set_delay(40ms);
-    client c(between.port());
+    client client(between.port());
     const auto began = std::chrono::steady_clock::now();
-    c.send("a");
-    CHECK(c.receive(1) == "a");
+    client.send("a");
+    CHECK(client.receive(1) == "a");
     CHECK(std::chrono::steady_clock::now() - began >= 80ms);
 }
 
@@ -157,13 +157,13 @@ TEST_CASE("after a half-close the client sees EOF and the server still receives"
 {
     echo_server server;
     testkit::tcp_proxy between("127.0.0.1", server.port());
-    client c(between.port());
-    c.send("a");
-    CHECK(c.receive(1) == "a");
+    client client(between.port());
+    client.send("a");
+    CHECK(client.receive(1) == "a");
     between.half_close();
-    c.receive(1);
-    CHECK(c.last_error == asio::error::eof);
-    c.send("b");
+    client.receive(1);
+    CHECK(client.last_error == asio::error::eof);
+    client.send("b");
     CHECK(testkit::eventually(20s, [&] { return between.bytes_sent() == 2; }));
 }
 
@@ -172,17 +172,17 @@ TEST_CASE("a connection can be cut after a number of bytes either way")
     echo_server server;
     testkit::tcp_proxy between("127.0.0.1", server.port());
     {
-        client c(between.port());
+        client client(between.port());
         between.cut_after_received(3);
-        c.send("abcdef");
-        CHECK(c.receive(6) == "abc");
-        CHECK(c.last_error);
+        client.send("abcdef");
+        CHECK(client.receive(6) == "abc");
+        CHECK(client.last_error);
     }
-    client c(between.port());
+    client client(between.port());
     between.cut_after_sent(2);
-    c.send("abcdef");
-    CHECK(c.receive(6).size() <= 2);
-    CHECK(c.last_error);
+    client.send("abcdef");
+    CHECK(client.receive(6).size() <= 2);
+    CHECK(client.last_error);
 }
 
 TEST_CASE("a URL is rewritten to the proxy, whatever else it contains")

@@ -51,9 +51,9 @@ std::string fill_placeholders(std::string_view pattern, const values& args)
 {
     std::string out;
     out.reserve(pattern.size() + 32);
-    for (std::size_t at = 0; at < pattern.size();) {
-        const auto open = std::min(pattern.find('{', at), pattern.size());
-        out += pattern.substr(at, open - at);
+    for (std::size_t pos = 0; pos < pattern.size();) {
+        const auto open = std::min(pattern.find('{', pos), pattern.size());
+        out += pattern.substr(pos, open - pos);
         if (open == pattern.size())
             break;
         const auto end = pattern.find('}', open);
@@ -64,7 +64,7 @@ std::string fill_placeholders(std::string_view pattern, const values& args)
             std::find_if(args.begin(), args.end(), [&](const auto& v) { return v.first == name; });
         if (value != args.end())
             out += value->second;
-        at = end + 1;
+        pos = end + 1;
     }
     return out;
 }
@@ -95,21 +95,24 @@ std::string catalogue::text(std::string_view language, std::string_view msgid, c
     return fill_placeholders(found != nullptr ? std::string_view(found) : msgid, args);
 }
 
-std::string catalogue::text(std::string_view language, std::string_view one, std::string_view many,
+std::string catalogue::text(std::string_view language, std::string_view singular, std::string_view plural,
     std::int64_t count, const values& args) const
 {
-    const std::string id(one);
+    const std::string id(singular);
     // The facet takes an int; a larger number has the same plural form as its last digits.
     const auto last_digits = static_cast<int>(count % 1'000'000);
     const auto* found = messages_in(language).get(0, nullptr, id.c_str(), last_digits);
     auto all = args;
     all.emplace_back("n", format_integer(count, language));
-    return fill_placeholders(found != nullptr ? std::string_view(found) : count == 1 ? one : many, all);
+    return fill_placeholders(found != nullptr ? std::string_view(found)
+                             : count == 1     ? singular
+                                              : plural,
+        all);
 }
 
 std::optional<std::string> preferred_language(std::string_view accept_language)
 {
-    std::optional<std::string> best;
+    std::optional<std::string> best_language;
     double best_weight = 0;
     while (!accept_language.empty()) {
         const auto comma = accept_language.find(',');
@@ -127,13 +130,16 @@ std::optional<std::string> preferred_language(std::string_view accept_language)
         if (first == range.npos || range.size() < first + 2)
             continue;
         const auto language = base::to_lower(range.substr(first, 2));
-        const bool whole = range.size() == first + 2 || range[first + 2] == '-' || range[first + 2] == ' ';
-        if (whole && weight > best_weight && (language == "ru" || language == "uk" || language == "en")) {
-            best = language;
+        const bool is_complete_tag =
+            range.size() == first + 2 || range[first + 2] == '-' || range[first + 2] == ' ';
+        if (is_complete_tag && weight > best_weight &&
+            (language == "ru" || language == "uk" || language == "en"))
+        {
+            best_language = language;
             best_weight = weight;
         }
     }
-    return best;
+    return best_language;
 }
 
 std::vector<std::string_view> placeholders_in(std::string_view text)
@@ -158,8 +164,8 @@ std::string format_integer(std::int64_t number, std::string_view language)
     // Russian and Ukrainian leave four digits together.
     if (count <= (english ? 3U : 4U))
         return digits;
-    for (auto at = digits.size() - 3; at > first && at < digits.size(); at -= 3)
-        digits.insert(at, english ? "," : "\u00a0");
+    for (auto pos = digits.size() - 3; pos > first && pos < digits.size(); pos -= 3)
+        digits.insert(pos, english ? "," : "\u00a0");
     return digits;
 }
 

@@ -10,7 +10,7 @@ namespace {
 using time_writer = std::function<std::string(base::time_point)>;
 
 std::string join_phrases(
-    const localizer& tr, const time_writer& time, const std::vector<phrase>& all, std::string_view between);
+    const localizer& tr, const time_writer& time, const std::vector<phrase>& all, std::string_view separator);
 
 std::string format_phrase(const localizer& tr, const time_writer& time, const phrase& sentence)
 {
@@ -19,19 +19,19 @@ std::string format_phrase(const localizer& tr, const time_writer& time, const ph
         args.emplace_back(name, time(at));
     if (!sentence.list.empty())
         args.emplace_back("list", join_phrases(tr, time, sentence.list, "; "));
-    if (!sentence.many.empty())
-        return tr.plural(sentence.text, sentence.many, sentence.n, args);
+    if (!sentence.plural.empty())
+        return tr.plural(sentence.text, sentence.plural, sentence.count, args);
     const bool quotes_braces =
         args.empty() && sentence.text.find('{') != sentence.text.npos; // they are not placeholders
     return sentence.text.empty() || quotes_braces ? sentence.text : tr.text(sentence.text, args);
 }
 
 std::string join_phrases(
-    const localizer& tr, const time_writer& time, const std::vector<phrase>& all, std::string_view between)
+    const localizer& tr, const time_writer& time, const std::vector<phrase>& all, std::string_view separator)
 {
     std::string out;
     for (const auto& p : all)
-        out.append(out.empty() ? "" : between).append(format_phrase(tr, time, p));
+        out.append(out.empty() ? "" : separator).append(format_phrase(tr, time, p));
     return out;
 }
 
@@ -39,10 +39,10 @@ nlohmann::json json_of(const std::vector<phrase>& phrases)
 {
     auto out = nlohmann::json::array();
     for (const auto& sentence : phrases) {
-        auto& one = out.emplace_back(nlohmann::json{{"text", sentence.text}, {"many", sentence.many},
-            {"n", sentence.n}, {"values", sentence.values}, {"list", json_of(sentence.list)}});
+        auto& object = out.emplace_back(nlohmann::json{{"text", sentence.text}, {"many", sentence.plural},
+            {"n", sentence.count}, {"values", sentence.values}, {"list", json_of(sentence.list)}});
         for (const auto& [name, at] : sentence.times)
-            one["times"][name] = base::to_iso8601(at);
+            object["times"][name] = base::to_iso8601(at);
     }
     return out;
 }
@@ -51,15 +51,15 @@ std::vector<phrase> parse_phrases(const nlohmann::json& array)
 {
     std::vector<phrase> out;
     for (const auto& item : array) {
-        const auto one = item.is_string() ? nlohmann::json{{"text", item}} : item;
+        const auto object = item.is_string() ? nlohmann::json{{"text", item}} : item;
         auto& sentence = out.emplace_back();
-        sentence.text = one.at("text").get<std::string>();
-        sentence.many = one.value("many", "");
-        sentence.n = one.value("n", sentence.n);
-        sentence.values = one.value("values", sentence.values);
-        for (const auto& [name, at] : one.value("times", phrase::named_values()))
+        sentence.text = object.at("text").get<std::string>();
+        sentence.plural = object.value("many", "");
+        sentence.count = object.value("n", sentence.count);
+        sentence.values = object.value("values", sentence.values);
+        for (const auto& [name, at] : object.value("times", phrase::named_values()))
             sentence.times[name] = base::parse_iso8601(at).value();
-        sentence.list = parse_phrases(one.value("list", nlohmann::json::array()));
+        sentence.list = parse_phrases(object.value("list", nlohmann::json::array()));
     }
     return out;
 }

@@ -11,54 +11,54 @@ namespace coursegate::texts {
 namespace {
 
 // A zone that this machine's tzdata does not know counts as UTC, and times are then labelled UTC.
-cctz::time_zone zone_of(const user_locale& who)
+cctz::time_zone zone_of(const user_locale& user)
 {
     cctz::time_zone out;
-    cctz::load_time_zone(who.time_zone, &out);
+    cctz::load_time_zone(user.time_zone, &out);
     return out;
 }
 
-bool is_utc(const user_locale& who)
+bool is_utc(const user_locale& user)
 {
-    return who.time_zone.empty() || zone_of(who) == cctz::utc_time_zone();
+    return user.time_zone.empty() || zone_of(user) == cctz::utc_time_zone();
 }
 
 std::string_view month_name(int month)
 {
     switch (month) {
     case 1:
-        return say("{day} January");
+        return msg("{day} January");
     case 2:
-        return say("{day} February");
+        return msg("{day} February");
     case 3:
-        return say("{day} March");
+        return msg("{day} March");
     case 4:
-        return say("{day} April");
+        return msg("{day} April");
     case 5:
-        return say("{day} May");
+        return msg("{day} May");
     case 6:
-        return say("{day} June");
+        return msg("{day} June");
     case 7:
-        return say("{day} July");
+        return msg("{day} July");
     case 8:
-        return say("{day} August");
+        return msg("{day} August");
     case 9:
-        return say("{day} September");
+        return msg("{day} September");
     case 10:
-        return say("{day} October");
+        return msg("{day} October");
     case 11:
-        return say("{day} November");
+        return msg("{day} November");
     default:
-        return say("{day} December");
+        return msg("{day} December");
     }
 }
 
 // Before the eleventh hour Ukrainian has another word for "at".
 std::string fix_ukrainian_preposition(std::string text)
 {
-    constexpr std::string_view at = " о 11:", better = " об 11:";
-    if (const auto found = text.find(at); found != text.npos)
-        text.replace(found, at.size(), better);
+    constexpr std::string_view original = " о 11:", better = " об 11:";
+    if (const auto found = text.find(original); found != text.npos)
+        text.replace(found, original.size(), better);
     return text;
 }
 
@@ -66,10 +66,10 @@ std::string fix_ukrainian_preposition(std::string text)
 
 std::string localizer::format_day(base::time_point moment) const
 {
-    const auto at = cctz::convert(moment, zone_of(locale_));
-    return text(
-        say("{day} {year}"), {{"day", text(month_name(at.month()), {{"day", std::to_string(at.day())}})},
-                                 {"year", std::to_string(at.year())}});
+    const auto local_time = cctz::convert(moment, zone_of(locale_));
+    return text(msg("{day} {year}"),
+        {{"day", text(month_name(local_time.month()), {{"day", std::to_string(local_time.day())}})},
+            {"year", std::to_string(local_time.year())}});
 }
 
 localizer localizer::with_full_dates() const
@@ -79,11 +79,11 @@ localizer localizer::with_full_dates() const
     return out;
 }
 
-localizer localizer::in_zone_for(const event_zone& where) const
+localizer localizer::in_zone_for(const event_zone& event_time_zone) const
 {
     auto out = *this;
-    if (where.is_in_person || is_utc(locale_))
-        out.locale_.time_zone = where.time_zone;
+    if (event_time_zone.is_in_person || is_utc(locale_))
+        out.locale_.time_zone = event_time_zone.time_zone;
     return out;
 }
 
@@ -93,10 +93,10 @@ std::string localizer::format_clock(base::time_point moment) const
            (is_utc(locale_) ? "UTC" : "(" + format_time_zone(*this, locale_.time_zone, moment) + ")");
 }
 
-std::string localizer::format_event_time(base::time_point moment, const event_zone& where) const
+std::string localizer::format_event_time(base::time_point moment, const event_zone& event_time_zone) const
 {
-    const auto there = in_zone_for(where);
-    return there.prepend_date(moment, there.format_clock(moment));
+    const auto in_zone = in_zone_for(event_time_zone);
+    return in_zone.prepend_date(moment, in_zone.format_clock(moment));
 }
 
 std::string localizer::format_time(base::time_point moment) const
@@ -108,31 +108,32 @@ std::string localizer::format_time(base::time_point moment) const
 std::string localizer::prepend_date(base::time_point moment, const std::string& time) const
 {
     const auto zone = zone_of(locale_);
-    const cctz::civil_day at(cctz::convert(moment, zone)), today(cctz::convert(now_, zone));
-    if (!has_full_dates_ && at == today)
-        return fix_ukrainian_preposition(text(say("today at {time}"), {{"time", time}}));
-    if (!has_full_dates_ && at == today - 1)
-        return fix_ukrainian_preposition(text(say("yesterday at {time}"), {{"time", time}}));
-    const auto date = !has_full_dates_ && at.year() == today.year()
-                          ? text(month_name(at.month()), {{"day", std::to_string(at.day())}})
+    const cctz::civil_day day(cctz::convert(moment, zone)), today(cctz::convert(now_, zone));
+    if (!has_full_dates_ && day == today)
+        return fix_ukrainian_preposition(text(msg("today at {time}"), {{"time", time}}));
+    if (!has_full_dates_ && day == today - 1)
+        return fix_ukrainian_preposition(text(msg("yesterday at {time}"), {{"time", time}}));
+    const auto date = !has_full_dates_ && day.year() == today.year()
+                          ? text(month_name(day.month()), {{"day", std::to_string(day.day())}})
                           : format_day(moment);
-    return fix_ukrainian_preposition(text(say("{date} at {time}"), {{"date", date}, {"time", time}}));
+    return fix_ukrainian_preposition(text(msg("{date} at {time}"), {{"date", date}, {"time", time}}));
 }
 
-std::string localizer::format_expiry(base::time_point end, const event_zone& where) const
+std::string localizer::format_expiry(base::time_point end, const event_zone& event_time_zone) const
 {
-    return format_last_day(end) != format_day(end) ? format_last_day(end) : format_event_time(end, where);
+    return format_last_day(end) != format_day(end) ? format_last_day(end)
+                                                   : format_event_time(end, event_time_zone);
 }
 
 std::string localizer::time_ago(base::time_point moment) const
 {
     const auto seconds = std::chrono::floor<std::chrono::seconds>(now_ - moment).count();
     if (seconds < 10)
-        return text(say("just now"));
+        return text(msg("just now"));
     if (seconds < 60)
-        return plural(say("{n} second ago"), say("{n} seconds ago"), seconds);
+        return plural(msg("{n} second ago"), msg("{n} seconds ago"), seconds);
     if (seconds < 3600)
-        return plural(say("{n} minute ago"), say("{n} minutes ago"), seconds / 60);
+        return plural(msg("{n} minute ago"), msg("{n} minutes ago"), seconds / 60);
     return format_time(moment);
 }
 

@@ -11,20 +11,20 @@ namespace coursegate::texts {
 namespace {
 
 constexpr std::array<city, 14> all_cities{{
-    {"Europe/London", say("London")},
-    {"Europe/Berlin", say("Berlin")},
-    {"Europe/Kyiv", say("Kyiv")},
-    {"Europe/Kaliningrad", say("Kaliningrad")},
-    {"Europe/Minsk", say("Minsk")},
-    {"Europe/Moscow", say("Moscow")},
-    {"Europe/Samara", say("Samara")},
-    {"Asia/Yekaterinburg", say("Yekaterinburg")},
-    {"Asia/Almaty", say("Almaty")},
-    {"Asia/Omsk", say("Omsk")},
-    {"Asia/Novosibirsk", say("Novosibirsk")},
-    {"Asia/Irkutsk", say("Irkutsk")},
-    {"Asia/Yakutsk", say("Yakutsk")},
-    {"Asia/Vladivostok", say("Vladivostok")},
+    {"Europe/London", msg("London")},
+    {"Europe/Berlin", msg("Berlin")},
+    {"Europe/Kyiv", msg("Kyiv")},
+    {"Europe/Kaliningrad", msg("Kaliningrad")},
+    {"Europe/Minsk", msg("Minsk")},
+    {"Europe/Moscow", msg("Moscow")},
+    {"Europe/Samara", msg("Samara")},
+    {"Asia/Yekaterinburg", msg("Yekaterinburg")},
+    {"Asia/Almaty", msg("Almaty")},
+    {"Asia/Omsk", msg("Omsk")},
+    {"Asia/Novosibirsk", msg("Novosibirsk")},
+    {"Asia/Irkutsk", msg("Irkutsk")},
+    {"Asia/Yakutsk", msg("Yakutsk")},
+    {"Asia/Vladivostok", msg("Vladivostok")},
 }};
 
 } // namespace

@@ -10,8 +10,8 @@ namespace {
 
 const catalogue& shared_catalogue()
 {
-    static const catalogue one;
-    return one;
+    static const catalogue instance;
+    return instance;
 }
 
 base::time_point parse_time(const char* text)

@@ -16,9 +16,9 @@ bool bank_transfer::supports_currency(currency currency) const
 
 async::task<account_mode> bank_transfer::verify_account(const provider_account& account)
 {
-    using texts::say;
+    using texts::msg;
     if (fields::json_text(account.settings, "details").empty())
-        throw validation_error("details", say("Enter the bank details for transfers."));
+        throw validation_error("details", msg("Enter the bank details for transfers."));
     validate_receipt_issuer(account);
     co_return account_mode{};
 }

@@ -23,8 +23,8 @@ constexpr std::chrono::minutes crypto_pay_clock_skew{5};
 
 base::time_point invoice_created_at(const nlohmann::json& invoice)
 {
-    const auto at = base::parse_iso8601(fields::json_text(invoice, "created_at"));
-    return at.has_value() ? *at : base::time_point{};
+    const auto created_at = base::parse_iso8601(fields::json_text(invoice, "created_at"));
+    return created_at.has_value() ? *created_at : base::time_point{};
 }
 
 payment_response parse_invoice(const nlohmann::json& invoice)
@@ -55,13 +55,14 @@ payment_response parse_invoice(const nlohmann::json& invoice)
 
 nlohmann::json invoice_request_json(const payment_request& request)
 {
-    const auto left =
+    const auto seconds_left =
         std::chrono::duration_cast<std::chrono::seconds>(request.expires_at - base::now()).count();
     return {{"currency_type", "crypto"}, {"asset", to_string(request.amount.currency)},
         {"amount", to_decimal_string(request.amount)},
         {"description", fields::truncate_utf8(title_with_quantity(request.title, request.quantity), 1024)},
         {"payload", request.reference()}, {"paid_btn_name", "callback"}, {"paid_btn_url", request.return_url},
-        {"allow_comments", false}, {"expires_in", std::clamp<std::int64_t>(left, 60, max_invoice_seconds)}};
+        {"allow_comments", false},
+        {"expires_in", std::clamp<std::int64_t>(seconds_left, 60, max_invoice_seconds)}};
 }
 
 // Crypto Pay may leave spend_id out of a transfer, so the recipient and the amount are compared too.
@@ -98,10 +99,11 @@ async::task<provider_reply> crypto_pay::call_api(
     request.headers.set("Crypto-Pay-API-Token", account.secret.expose());
     request.deadline = crypto_pay_timeout;
     request.upstream = "crypto-pay";
-    auto sent = co_await web_.send(std::move(request));
-    auto out = parse_provider_reply(std::move(sent), "crypto_pay");
-    if (auto word = fields::json_text(fields::json_member(out.body, "error"), "name"); !word.empty())
-        out.problem = std::move(word);
+    auto http_result = co_await web_.send(std::move(request));
+    auto out = parse_provider_reply(std::move(http_result), "crypto_pay");
+    if (auto error_code = fields::json_text(fields::json_member(out.body, "error"), "name");
+        !error_code.empty())
+        out.problem = std::move(error_code);
     if (out.is_ok() && fields::json_member(out.body, "ok") != true)
         out.status = 0;
     if (out.is_ok()) {
@@ -113,13 +115,13 @@ async::task<provider_reply> crypto_pay::call_api(
 
 async::task<account_mode> crypto_pay::verify_account(const provider_account& account)
 {
-    using texts::say;
+    using texts::msg;
     site::validate_key(account.secret.expose(), "secret");
     validate_receipt_issuer(account);
-    auto nothing = nlohmann::json::object();
-    const auto me = co_await call_api(account, "getMe", std::move(nothing));
+    auto no_params = nlohmann::json::object();
+    const auto me = co_await call_api(account, "getMe", std::move(no_params));
     if (me.is_auth_error())
-        throw validation_error("secret", say("Crypto Pay does not recognize this token."));
+        throw validation_error("secret", msg("Crypto Pay does not recognize this token."));
     if (!me.is_ok())
         throw base::dependency_down("Crypto Pay did not respond: " + me.problem);
     co_return account_mode{
@@ -131,24 +133,24 @@ async::task<payment_response> crypto_pay::create_payment(
 {
     // The newest come first.
     for (int offset = 0; request.is_retry; offset += invoices_per_page) {
-        nlohmann::json wanted{{"offset", offset}, {"count", invoices_per_page}};
-        const auto got = co_await call_api(account, "getInvoices", std::move(wanted));
-        if (!got.is_ok())
-            co_return unknown_outcome_response<payment_response>(got);
-        const auto& items = fields::json_member(got.body, "items");
-        for (const auto& one : items)
-            if (fields::json_text(one, "payload") == request.reference())
-                co_return parse_invoice(one);
+        nlohmann::json params{{"offset", offset}, {"count", invoices_per_page}};
+        const auto reply = co_await call_api(account, "getInvoices", std::move(params));
+        if (!reply.is_ok())
+            co_return unknown_outcome_response<payment_response>(reply);
+        const auto& items = fields::json_member(reply.body, "items");
+        for (const auto& invoice : items)
+            if (fields::json_text(invoice, "payload") == request.reference())
+                co_return parse_invoice(invoice);
         if (items.size() < invoices_per_page ||
             invoice_created_at(items.back()) < request.first_asked_at - crypto_pay_clock_skew)
             break;
     }
     auto payload = invoice_request_json(request);
-    const auto got = co_await call_api(account, "createInvoice", std::move(payload));
-    if (got.is_ok())
-        co_return parse_invoice(got.body);
-    auto out = unknown_outcome_response<payment_response>(got);
-    if (got.is_rejected()) {
+    const auto reply = co_await call_api(account, "createInvoice", std::move(payload));
+    if (reply.is_ok())
+        co_return parse_invoice(reply.body);
+    auto out = unknown_outcome_response<payment_response>(reply);
+    if (reply.is_rejected()) {
         out.is_known = true;
         out.transition = payment_trigger::refused;
     }
@@ -158,25 +160,25 @@ async::task<payment_response> crypto_pay::create_payment(
 async::task<payment_response> crypto_pay::fetch_payment(
     const provider_account& account, const payment_request& request)
 {
-    nlohmann::json wanted{{"invoice_ids", request.provider_object_id}};
-    const auto got = co_await call_api(account, "getInvoices", std::move(wanted));
-    if (got.is_ok())
-        for (const auto& one : fields::json_member(got.body, "items"))
-            if (fields::json_text(one, "invoice_id") == request.provider_object_id)
-                co_return parse_invoice(one);
-    co_return unknown_outcome_response<payment_response>(got);
+    nlohmann::json params{{"invoice_ids", request.provider_object_id}};
+    const auto reply = co_await call_api(account, "getInvoices", std::move(params));
+    if (reply.is_ok())
+        for (const auto& invoice : fields::json_member(reply.body, "items"))
+            if (fields::json_text(invoice, "invoice_id") == request.provider_object_id)
+                co_return parse_invoice(invoice);
+    co_return unknown_outcome_response<payment_response>(reply);
 }
 
 async::task<refund_response> crypto_pay::find_refund(
     const provider_account& account, const refund_request& request)
 {
-    nlohmann::json wanted{{"spend_id", base::to_string(request.provider_idempotency_key)}};
-    const auto got = co_await call_api(account, "getTransfers", std::move(wanted));
-    if (!got.is_ok())
-        co_return unknown_outcome_response<refund_response>(got);
-    for (const auto& one : fields::json_member(got.body, "items"))
-        if (matches_refund(one, request))
-            co_return completed_refund(one);
+    nlohmann::json params{{"spend_id", base::to_string(request.provider_idempotency_key)}};
+    const auto reply = co_await call_api(account, "getTransfers", std::move(params));
+    if (!reply.is_ok())
+        co_return unknown_outcome_response<refund_response>(reply);
+    for (const auto& transfer : fields::json_member(reply.body, "items"))
+        if (matches_refund(transfer, request))
+            co_return completed_refund(transfer);
     refund_response out;
     co_return out;
 }
@@ -199,18 +201,18 @@ async::task<refund_response> crypto_pay::refund(
         {"asset", to_string(request.amount.currency)}, {"amount", to_decimal_string(request.amount)},
         {"spend_id", base::to_string(request.provider_idempotency_key)},
         {"comment", "#" + std::to_string(request.payment.order_number)}};
-    const auto got = co_await call_api(account, "transfer", std::move(payload));
-    if (got.is_ok())
-        co_return completed_refund(got.body);
-    if (!got.is_rejected() || got.is_auth_error())
-        co_return unknown_outcome_response<refund_response>(got);
+    const auto reply = co_await call_api(account, "transfer", std::move(payload));
+    if (reply.is_ok())
+        co_return completed_refund(reply.body);
+    if (!reply.is_rejected() || reply.is_auth_error())
+        co_return unknown_outcome_response<refund_response>(reply);
     // Crypto Pay accepts a spend_id only once. An earlier call may have arrived after our search, so search
     // again.
     out = co_await find_refund(account, request);
     if (!out.is_known || out.transition)
         co_return out;
     out.transition = refund_trigger::refused;
-    out.detail = got.problem;
+    out.detail = reply.problem;
     co_return out;
 }
 
@@ -218,8 +220,9 @@ std::optional<webhook_event> crypto_pay::parse_webhook(
     const provider_account& account, const webhook_request& request) const
 {
     const auto signature = base::to_lower(request.headers.get("crypto-pay-api-signature").value_or(""));
-    const auto right = base::to_hex(base::hmac_sha256(base::sha256(account.secret.expose()), request.body));
-    if (account.secret.empty() || !base::equal_in_constant_time(signature, right))
+    const auto expected_signature =
+        base::to_hex(base::hmac_sha256(base::sha256(account.secret.expose()), request.body));
+    if (account.secret.empty() || !base::equal_in_constant_time(signature, expected_signature))
         return std::nullopt;
     const auto body = nlohmann::json::parse(request.body, nullptr, false);
     webhook_event out;
@@ -235,20 +238,22 @@ async::task<transaction_page> crypto_pay::list_transactions(
     const provider_account& account, base::time_point since, const std::string& from)
 {
     const int offset = from.empty() ? 0 : std::stoi(from);
-    nlohmann::json wanted{{"status", "paid"}, {"offset", offset}, {"count", invoices_per_page}};
-    const auto got = co_await call_api(account, "getInvoices", std::move(wanted));
-    if (!got.is_ok())
-        throw base::dependency_down("could not list Crypto Pay invoices: " + got.problem);
-    const auto& items = fields::json_member(got.body, "items");
+    nlohmann::json params{{"status", "paid"}, {"offset", offset}, {"count", invoices_per_page}};
+    const auto reply = co_await call_api(account, "getInvoices", std::move(params));
+    if (!reply.is_ok())
+        throw base::dependency_down("could not list Crypto Pay invoices: " + reply.problem);
+    const auto& items = fields::json_member(reply.body, "items");
     transaction_page out;
     bool is_older = false;
-    for (const auto& one : items) {
-        const auto at = invoice_created_at(one);
-        is_older = at < since;
+    for (const auto& invoice : items) {
+        const auto created_at = invoice_created_at(invoice);
+        is_older = created_at < since;
         if (!is_older)
-            out.payments.push_back({fields::json_text(one, "invoice_id"), fields::json_text(one, "payload"),
-                payment_state::succeeded,
-                fields::parse_amount(fields::json_text(one, "amount"), fields::json_text(one, "asset")), at});
+            out.payments.push_back({fields::json_text(invoice, "invoice_id"),
+                fields::json_text(invoice, "payload"), payment_state::succeeded,
+                fields::parse_amount(
+                    fields::json_text(invoice, "amount"), fields::json_text(invoice, "asset")),
+                created_at});
     }
     if (!is_older && items.size() == invoices_per_page)
         out.next = std::to_string(offset + invoices_per_page);

@@ -17,9 +17,9 @@ namespace coursegate::billing::fields {
 
 inline const nlohmann::json& json_member(const nlohmann::json& object, const char* name)
 {
-    static const nlohmann::json nothing;
-    const auto at = object.find(name);
-    return at == object.end() ? nothing : *at;
+    static const nlohmann::json null_json;
+    const auto found = object.find(name);
+    return found == object.end() ? null_json : *found;
 }
 
 // Also reads an integer: 42 gives "42". A string with a NUL character reads as empty, because the database

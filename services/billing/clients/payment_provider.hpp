@@ -270,8 +270,8 @@ public:
     // Issues the receipt that settles `p.amount` of a prepayment, unless the payment has such a receipt.
     virtual async::task<receipt_response> issue_final_receipt(const provider_account&, const payment_request&)
     {
-        receipt_response by_hand; // a provider that makes no receipts
-        co_return by_hand;
+        receipt_response manual_receipt; // a provider that makes no receipts
+        co_return manual_receipt;
     }
 
     // The status of the receipt of the payment or refund with this id at the provider; `pending` if the call fails.

@@ -4,13 +4,13 @@
 
 namespace coursegate::billing {
 
-provider_reply parse_provider_reply(base::result<http::client_response> sent, const std::string& provider)
+provider_reply parse_provider_reply(base::result<http::client_response> result, const std::string& provider)
 {
     provider_reply out;
-    if (sent.has_value()) {
-        out.status = sent->status;
-        out.body = nlohmann::json::parse(sent->body, nullptr, false);
-        if (const auto pause = sent->retry_after())
+    if (result.has_value()) {
+        out.status = result->status;
+        out.body = nlohmann::json::parse(result->body, nullptr, false);
+        if (const auto pause = result->retry_after())
             out.retry_at = base::now() + *pause;
         if (!out.is_ok())
             out.problem = "status " + std::to_string(out.status);
@@ -18,7 +18,7 @@ provider_reply parse_provider_reply(base::result<http::client_response> sent, co
             out.status = 0;
     }
     else
-        out.problem = sent.error().detail;
+        out.problem = result.error().detail;
     metrics::get_counter("coursegate_payment_calls_total", "Requests to payment providers, by result",
         {{"provider", provider}, {"status", std::to_string(out.status)}})
         .increment();

@@ -26,7 +26,7 @@ struct provider_reply
 };
 
 // Parses the response, and counts the call in the metrics.
-provider_reply parse_provider_reply(base::result<http::client_response> sent, const std::string& provider);
+provider_reply parse_provider_reply(base::result<http::client_response> result, const std::string& provider);
 
 // The response for a call whose outcome is unknown.
 template <class Answer>

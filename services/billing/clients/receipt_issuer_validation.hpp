@@ -14,7 +14,7 @@ inline void validate_receipt_issuer(const provider_account& account)
     const auto who = fields::json_text(account.settings, "receipts");
     if (who != "seller" && who != "self_employed" && who != "nobody")
         throw validation_error(
-            "receipts", texts::say("Select who issues receipts, or that receipts are not required."));
+            "receipts", texts::msg("Select who issues receipts, or that receipts are not required."));
 }
 
 } // namespace coursegate::billing

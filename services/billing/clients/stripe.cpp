@@ -71,10 +71,10 @@ bool is_signed_by_stripe(
     const auto oldest = std::chrono::floor<std::chrono::seconds>((now - stripe_tolerance).time_since_epoch());
     if (secret.empty() || seconds < oldest.count())
         return false;
-    const auto right =
+    const auto expected_signature =
         base::to_hex(base::hmac_sha256(secret.expose(), std::string(time).append(".").append(body)));
     return std::ranges::any_of(
-        signatures, [&](std::string_view s) { return base::equal_in_constant_time(s, right); });
+        signatures, [&](std::string_view s) { return base::equal_in_constant_time(s, expected_signature); });
 }
 
 stripe::stripe(http::client& web, std::string url) : web_(web), url_(std::move(url)) {}
@@ -90,11 +90,12 @@ async::task<provider_reply> stripe::send(const provider_account& account, http::
     request.headers.set("Stripe-Version", stripe_version);
     request.deadline = stripe_timeout;
     request.upstream = "stripe";
-    auto sent = co_await web_.send(std::move(request));
-    auto out = parse_provider_reply(std::move(sent), "stripe");
+    auto result = co_await web_.send(std::move(request));
+    auto out = parse_provider_reply(std::move(result), "stripe");
     for (const auto* name : {"type", "code"}) // never the message, which may quote a part of the key
-        if (auto word = fields::json_text(fields::json_member(out.body, "error"), name); !word.empty())
-            out.problem = std::move(word);
+        if (auto error_code = fields::json_text(fields::json_member(out.body, "error"), name);
+            !error_code.empty())
+            out.problem = std::move(error_code);
     co_return out;
 }
 
@@ -122,36 +123,36 @@ async::task<provider_reply> stripe::get_all_pages(const provider_account& accoun
     auto all = nlohmann::json::array();
     for (std::string cursor;;) {
         auto page = path + starting_after_param(cursor);
-        auto got = co_await get(account, std::move(page));
-        if (!got.is_ok())
-            co_return got;
-        for (const auto& one : fields::json_member(got.body, "data"))
-            all.push_back(one);
-        cursor = next_page_cursor(got.body);
+        auto reply = co_await get(account, std::move(page));
+        if (!reply.is_ok())
+            co_return reply;
+        for (const auto& object : fields::json_member(reply.body, "data"))
+            all.push_back(object);
+        cursor = next_page_cursor(reply.body);
         if (cursor.empty()) {
-            got.body = std::move(all);
-            co_return got;
+            reply.body = std::move(all);
+            co_return reply;
         }
     }
 }
 
 async::task<account_mode> stripe::verify_account(const provider_account& account)
 {
-    using texts::say;
+    using texts::msg;
     const auto key = site::validate_key(account.secret.expose(), "secret");
     if (!key.starts_with("sk_") && !key.starts_with("rk_"))
         throw validation_error("secret",
-            say("A Stripe secret key starts with sk_. A key that starts with pk_ is a publishable key."));
+            msg("A Stripe secret key starts with sk_. A key that starts with pk_ is a publishable key."));
     if (!account.webhook_secret.empty() &&
         !site::validate_key(account.webhook_secret.expose(), "webhook_secret").starts_with("whsec_"))
-        throw validation_error("webhook_secret", say("A signing secret starts with whsec_."));
+        throw validation_error("webhook_secret", msg("A signing secret starts with whsec_."));
     validate_receipt_issuer(account);
-    const auto got = co_await get(account, "/checkout/sessions?limit=1");
-    if (got.is_auth_error())
+    const auto reply = co_await get(account, "/checkout/sessions?limit=1");
+    if (reply.is_auth_error())
         throw validation_error(
-            "secret", say("Stripe does not recognize this key, or the key has no access to Checkout."));
-    if (!got.is_ok())
-        throw base::dependency_down("Stripe did not respond: " + got.problem);
+            "secret", msg("Stripe does not recognize this key, or the key has no access to Checkout."));
+    if (!reply.is_ok())
+        throw base::dependency_down("Stripe did not respond: " + reply.problem);
     co_return account_mode{.is_test = key.starts_with("sk_test_") || key.starts_with("rk_test_")};
 }
 
@@ -162,19 +163,19 @@ async::task<payment_response> stripe::create_payment(
     if (age > stripe_objects::checkout_session_ttl)
         co_return co_await find_in_stripe_list(account, request, "not_found");
     auto body = stripe_objects::checkout_session_body(request);
-    const auto got =
+    const auto reply =
         co_await post(account, "/checkout/sessions", std::move(body), request.provider_idempotency_key);
-    if (got.is_ok())
-        co_return stripe_objects::parse_checkout_session(got.body);
+    if (reply.is_ok())
+        co_return stripe_objects::parse_checkout_session(reply.body);
     // An earlier call may have created the session, whatever Stripe says of this call.
-    if (request.is_retry && (is_final_rejection(got) || got.status == 500)) {
-        const auto found = co_await find_in_stripe_list(account, request, got.problem);
-        if (found.transition != payment_trigger::refused || is_final_rejection(got) ||
+    if (request.is_retry && (is_final_rejection(reply) || reply.status == 500)) {
+        const auto found = co_await find_in_stripe_list(account, request, reply.problem);
+        if (found.transition != payment_trigger::refused || is_final_rejection(reply) ||
             age > session_listing_delay)
             co_return found;
     }
-    auto out = unknown_outcome_response<payment_response>(got);
-    if (is_final_rejection(got)) {
+    auto out = unknown_outcome_response<payment_response>(reply);
+    if (is_final_rejection(reply)) {
         out.is_known = true;
         out.transition = payment_trigger::refused;
     }
@@ -185,9 +186,9 @@ async::task<payment_response> stripe::fetch_intent(const provider_account& accou
 {
     auto path =
         "/payment_intents/" + base::percent_encode(id) + "?expand%5B0%5D=latest_charge.balance_transaction";
-    const auto got = co_await get(account, std::move(path));
-    co_return got.is_ok() ? stripe_objects::parse_renewal_intent(got.body)
-                          : unknown_outcome_response<payment_response>(got);
+    const auto reply = co_await get(account, std::move(path));
+    co_return reply.is_ok() ? stripe_objects::parse_renewal_intent(reply.body)
+                            : unknown_outcome_response<payment_response>(reply);
 }
 
 async::task<payment_response> stripe::find_charge(
@@ -196,13 +197,14 @@ async::task<payment_response> stripe::find_charge(
     auto path =
         "/payment_intents" + created_since_param(request.chargeable_since - stripe_tolerance) +
         "&customer=" + base::percent_encode(stripe_objects::parse_saved_card(request.saved_method).customer);
-    const auto got = co_await get_all_pages(account, std::move(path));
+    const auto reply = co_await get_all_pages(account, std::move(path));
     const payment_response none;
-    if (!got.is_ok()) // the seller may have deleted the customer
-        co_return got.problem == "resource_missing" ? none : unknown_outcome_response<payment_response>(got);
-    for (const auto& one : got.body)
-        if (fields::json_text(fields::json_member(one, "metadata"), "reference") == request.reference())
-            co_return co_await fetch_intent(account, fields::json_text(one, "id"));
+    if (!reply.is_ok()) // the seller may have deleted the customer
+        co_return reply.problem == "resource_missing" ? none
+                                                      : unknown_outcome_response<payment_response>(reply);
+    for (const auto& intent : reply.body)
+        if (fields::json_text(fields::json_member(intent, "metadata"), "reference") == request.reference())
+            co_return co_await fetch_intent(account, fields::json_text(intent, "id"));
     co_return none;
 }
 
@@ -211,15 +213,15 @@ async::task<payment_response> stripe::charge_saved_method(
     const provider_account& account, const payment_request& request)
 {
     auto body = stripe_objects::renewal_intent_body(request);
-    const auto got =
+    const auto reply =
         co_await post(account, "/payment_intents", std::move(body), request.provider_idempotency_key);
-    if (got.is_ok())
-        co_return stripe_objects::parse_renewal_intent(got.body);
-    const auto& declined = fields::json_member(fields::json_member(got.body, "error"), "payment_intent");
-    if (got.status == 402 && declined.is_object())
+    if (reply.is_ok())
+        co_return stripe_objects::parse_renewal_intent(reply.body);
+    const auto& declined = fields::json_member(fields::json_member(reply.body, "error"), "payment_intent");
+    if (reply.status == 402 && declined.is_object())
         co_return stripe_objects::parse_renewal_intent(declined);
-    auto out = unknown_outcome_response<payment_response>(got);
-    if (!is_final_rejection(got) || got.is_auth_error())
+    auto out = unknown_outcome_response<payment_response>(reply);
+    if (!is_final_rejection(reply) || reply.is_auth_error())
         co_return out;
     out.is_charge_rejected = true;
     // The error for a detached card has no code, so we ask for the card itself.
@@ -241,18 +243,18 @@ async::task<bool> stripe::release_saved_method(const provider_account& account, 
 {
     auto path = "/payment_methods/" +
                 base::percent_encode(stripe_objects::parse_saved_card(token).payment_method) + "/detach";
-    const auto got = co_await post(account, std::move(path), std::string(), base::new_uuid());
-    co_return got.is_ok() || (is_final_rejection(got) && !got.is_auth_error());
+    const auto reply = co_await post(account, std::move(path), std::string(), base::new_uuid());
+    co_return reply.is_ok() || (is_final_rejection(reply) && !reply.is_auth_error());
 }
 
 async::task<bool> stripe::knows_saved_method(const provider_account& account, std::string token, std::string)
 {
     auto path =
         "/payment_methods/" + base::percent_encode(stripe_objects::parse_saved_card(token).payment_method);
-    const auto got = co_await get(account, std::move(path));
-    if (!got.is_ok() && !got.is_rejected())
-        throw base::dependency_down("Stripe did not respond: " + got.problem);
-    co_return got.is_ok();
+    const auto reply = co_await get(account, std::move(path));
+    if (!reply.is_ok() && !reply.is_rejected())
+        throw base::dependency_down("Stripe did not respond: " + reply.problem);
+    co_return reply.is_ok();
 }
 
 async::task<payment_response> stripe::fetch_payment(
@@ -262,8 +264,9 @@ async::task<payment_response> stripe::fetch_payment(
         co_return co_await fetch_intent(account, request.provider_object_id);
     auto path = "/checkout/sessions/" + base::percent_encode(request.provider_object_id) +
                 "?expand%5B0%5D=payment_intent.latest_charge.balance_transaction";
-    const auto got = co_await get(account, std::move(path));
-    const bool is_open = got.is_ok() && fields::json_text(got.body, "status") == "open"; // provider's word
+    const auto reply = co_await get(account, std::move(path));
+    const bool is_open =
+        reply.is_ok() && fields::json_text(reply.body, "status") == "open"; // provider's word
     if (request.should_close && is_open) {
         // Stripe refuses if the buyer has paid meanwhile. Then, or after a crash, the next poll gets the result.
         auto expire = "/checkout/sessions/" + base::percent_encode(request.provider_object_id) + "/expire";
@@ -271,20 +274,20 @@ async::task<payment_response> stripe::fetch_payment(
         if (closed.is_ok())
             co_return stripe_objects::parse_checkout_session(closed.body);
     }
-    co_return got.is_ok() ? stripe_objects::parse_checkout_session(got.body)
-                          : unknown_outcome_response<payment_response>(got);
+    co_return reply.is_ok() ? stripe_objects::parse_checkout_session(reply.body)
+                            : unknown_outcome_response<payment_response>(reply);
 }
 
 async::task<payment_response> stripe::find_in_stripe_list(
     const provider_account& account, const payment_request& request, std::string why)
 {
     auto path = "/checkout/sessions" + created_since_param(request.first_asked_at - stripe_tolerance);
-    const auto got = co_await get_all_pages(account, std::move(path));
-    if (!got.is_ok())
-        co_return unknown_outcome_response<payment_response>(got);
-    for (const auto& one : got.body)
-        if (fields::json_text(one, "client_reference_id") == request.reference())
-            co_return stripe_objects::parse_checkout_session(one);
+    const auto reply = co_await get_all_pages(account, std::move(path));
+    if (!reply.is_ok())
+        co_return unknown_outcome_response<payment_response>(reply);
+    for (const auto& session : reply.body)
+        if (fields::json_text(session, "client_reference_id") == request.reference())
+            co_return stripe_objects::parse_checkout_session(session);
     payment_response out;
     out.transition = payment_trigger::refused;
     out.detail = std::move(why);
@@ -295,26 +298,26 @@ async::task<refund_response> stripe::refund(const provider_account& account, con
 {
     if (!request.provider_object_id.empty()) {
         auto path = "/refunds/" + base::percent_encode(request.provider_object_id);
-        const auto got = co_await get(account, std::move(path));
-        co_return got.is_ok() ? stripe_objects::parse_stripe_refund(got.body)
-                              : unknown_outcome_response<refund_response>(got);
+        const auto reply = co_await get(account, std::move(path));
+        co_return reply.is_ok() ? stripe_objects::parse_stripe_refund(reply.body)
+                                : unknown_outcome_response<refund_response>(reply);
     }
     if (base::now() - request.first_asked_at > stripe_idempotency_ttl)
         co_return co_await find_in_stripe_list(account, request, "not_found");
     auto body = stripe_objects::stripe_refund_body(request);
-    const auto got = co_await post(account, "/refunds", std::move(body), request.provider_idempotency_key);
-    if (got.is_ok())
-        co_return stripe_objects::parse_stripe_refund(got.body);
+    const auto reply = co_await post(account, "/refunds", std::move(body), request.provider_idempotency_key);
+    if (reply.is_ok())
+        co_return stripe_objects::parse_stripe_refund(reply.body);
     // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
-    const bool is_refused = is_final_rejection(got) && !got.is_auth_error();
-    if (!is_refused && !(got.status == 500 && request.is_retry))
-        co_return unknown_outcome_response<refund_response>(got);
-    auto found = co_await find_in_stripe_list(account, request, got.problem);
+    const bool is_refused = is_final_rejection(reply) && !reply.is_auth_error();
+    if (!is_refused && !(reply.status == 500 && request.is_retry))
+        co_return unknown_outcome_response<refund_response>(reply);
+    auto found = co_await find_in_stripe_list(account, request, reply.problem);
     if (!found.is_known || !found.provider_object_id.empty())
         co_return found;
     if (!is_refused) // Stripe may still complete the call that it failed with 500
-        co_return unknown_outcome_response<refund_response>(got);
-    if (got.problem == "charge_already_refunded") // in Stripe's dashboard: the buyer has this part too
+        co_return unknown_outcome_response<refund_response>(reply);
+    if (reply.problem == "charge_already_refunded") // in Stripe's dashboard: the buyer has this part too
         found.transition = refund_trigger::returned;
     co_return found;
 }
@@ -323,16 +326,16 @@ async::task<refund_response> stripe::find_in_stripe_list(
     const provider_account& account, const refund_request& request, std::string why)
 {
     auto path = "/refunds?payment_intent=" + base::percent_encode(request.payment.provider_object_id);
-    const auto got = co_await get_all_pages(account, std::move(path));
-    const bool is_unknown_there =
-        is_final_rejection(got) && !got.is_auth_error(); // the key is another account's now
-    if (!got.is_ok() && !is_unknown_there)
-        co_return unknown_outcome_response<refund_response>(got);
+    const auto reply = co_await get_all_pages(account, std::move(path));
+    const bool is_unknown_to_provider =
+        is_final_rejection(reply) && !reply.is_auth_error(); // the key is another account's now
+    if (!reply.is_ok() && !is_unknown_to_provider)
+        co_return unknown_outcome_response<refund_response>(reply);
     // A failed refund with our id may be an earlier request's, which staff have asked to repeat.
-    for (const auto& one : got.body)
-        if (fields::json_text(fields::json_member(one, "metadata"), "refund") ==
+    for (const auto& object : reply.body)
+        if (fields::json_text(fields::json_member(object, "metadata"), "refund") ==
             base::to_string(request.refund_id))
-            if (auto response = stripe_objects::parse_stripe_refund(one);
+            if (auto response = stripe_objects::parse_stripe_refund(object);
                 response.transition != refund_trigger::refused)
                 co_return response;
     refund_response out;
@@ -346,15 +349,15 @@ async::task<transaction_page> stripe::list_reversals(
 {
     static constexpr std::array lists{"/refunds", "/disputes"};
     transaction_page out;
-    for (const auto* what : lists) {
-        auto path = what + ("?payment_intent=" + base::percent_encode(request.provider_object_id));
-        const auto got = co_await get_all_pages(account, std::move(path));
-        if (is_final_rejection(got) && !got.is_auth_error()) // the key is another account's now
+    for (const auto* list_path : lists) {
+        auto path = list_path + ("?payment_intent=" + base::percent_encode(request.provider_object_id));
+        const auto reply = co_await get_all_pages(account, std::move(path));
+        if (is_final_rejection(reply) && !reply.is_auth_error()) // the key is another account's now
             continue;
-        if (!got.is_ok())
-            throw base::dependency_down("could not fetch refunds and disputes from Stripe: " + got.problem);
-        for (const auto& one : got.body)
-            stripe_objects::add_to_transaction_page(out, one);
+        if (!reply.is_ok())
+            throw base::dependency_down("could not fetch refunds and disputes from Stripe: " + reply.problem);
+        for (const auto& object : reply.body)
+            stripe_objects::add_to_transaction_page(out, object);
     }
     co_return out;
 }
@@ -393,13 +396,13 @@ async::task<transaction_page> stripe::list_transactions(
         "/disputes" + created_since_param(since - max_dispute_duration)};
     const auto index = from.empty() ? 0 : std::stoul(from);
     auto path = lists.at(index) + starting_after_param(from.substr(from.find(' ') + 1));
-    const auto got = co_await get(account, std::move(path));
-    if (!got.is_ok())
-        throw base::dependency_down("could not fetch a list from Stripe: " + got.problem);
+    const auto reply = co_await get(account, std::move(path));
+    if (!reply.is_ok())
+        throw base::dependency_down("could not fetch a list from Stripe: " + reply.problem);
     transaction_page out;
-    for (const auto& one : fields::json_member(got.body, "data"))
-        stripe_objects::add_to_transaction_page(out, one);
-    if (const auto cursor = next_page_cursor(got.body); !cursor.empty())
+    for (const auto& object : fields::json_member(reply.body, "data"))
+        stripe_objects::add_to_transaction_page(out, object);
+    if (const auto cursor = next_page_cursor(reply.body); !cursor.empty())
         out.next = std::to_string(index) + " " + cursor;
     else if (index + 1 < lists.size())
         out.next = std::to_string(index + 1) + " ";

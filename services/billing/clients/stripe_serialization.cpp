@@ -146,8 +146,8 @@ payment_response parse_renewal_intent(const nlohmann::json& intent)
         out.transition = payment_trigger::cancelled;
         const auto& error = fields::json_member(intent, "last_payment_error");
         for (const auto* name : {"code", "decline_code"})
-            if (auto word = fields::json_text(error, name); !word.empty())
-                out.detail = std::move(word);
+            if (auto error_code = fields::json_text(error, name); !error_code.empty())
+                out.detail = std::move(error_code);
         if (fields::json_text(error, "advice_code") == "do_not_try_again")
             out.detail = "do_not_try_again";
     }
@@ -240,10 +240,10 @@ void add_to_transaction_page(transaction_page& page, const nlohmann::json& objec
         page.payments.push_back({intent, fields::json_text(object, "client_reference_id"),
             payment_state::succeeded, parse_cents(object, "amount_total"), parse_created_at(object), id});
     else if (kind == "refund" && status == "succeeded") { // provider's word
-        const auto ours =
+        const auto refund_id =
             base::parse_uuid(fields::json_text(fields::json_member(object, "metadata"), "refund"));
         page.refunds.push_back({id, intent, parse_cents(object, "amount"), parse_created_at(object),
-            ours.has_value() ? std::optional(*ours) : std::nullopt});
+            refund_id.has_value() ? std::optional(*refund_id) : std::nullopt});
     }
     else if (kind == "dispute")
         page.disputes.push_back({id, intent, parse_cents(object, "amount"), parse_dispute_status(status),

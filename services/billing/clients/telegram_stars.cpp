@@ -38,8 +38,8 @@ payment_response rejected_response(std::string why)
 }
 
 // Nothing: the bot has not responded yet.
-std::optional<payment_response> find_payment_status(
-    db::transaction& tx, const provider_account& account, const payment_request& request, bool is_wanted)
+std::optional<payment_response> find_payment_status(db::transaction& tx, const provider_account& account,
+    const payment_request& request, bool is_invoice_requested)
 {
     if (const auto charge = find_star_charge(tx, request))
         return succeeded_response(*charge);
@@ -56,7 +56,7 @@ std::optional<payment_response> find_payment_status(
     const auto bot = find_seller_bot(tx, account.seller_id);
     if (!bot)
         return rejected_response("the seller has no dedicated bot");
-    if (!is_wanted)
+    if (!is_invoice_requested)
         request_star_invoice(tx, *bot, request);
     return std::nullopt;
 }
@@ -65,13 +65,13 @@ std::optional<payment_response> find_payment_status(
 
 async::task<account_mode> stars::verify_account(const provider_account& account)
 {
-    using texts::say;
+    using texts::msg;
     validate_receipt_issuer(account);
     const auto bot =
         co_await db_.read_once([&](db::transaction& tx) { return find_seller_bot(tx, account.seller_id); });
     if (!bot)
         throw validation_error(
-            "provider", say("To accept Stars, you need your own bot that is not shared with other sellers."));
+            "provider", msg("To accept Stars, you need your own bot that is not shared with other sellers."));
     co_return account_mode{}; // telegram-bot rejects a token for Telegram's test environment
 }
 
@@ -79,17 +79,18 @@ async::task<account_mode> stars::verify_account(const provider_account& account)
 async::task<payment_response> stars::create_payment(
     const provider_account& account, const payment_request& request)
 {
-    bool is_wanted = false;
+    bool is_invoice_requested = false;
     for (auto pause = 20ms; pause < 3s; pause *= 2) {
-        const auto response = co_await db_.transact(
-            [&](db::transaction& tx) { return find_payment_status(tx, account, request, is_wanted); });
+        const auto response = co_await db_.transact([&](db::transaction& tx) {
+            return find_payment_status(tx, account, request, is_invoice_requested);
+        });
         if (response)
             co_return *response;
-        is_wanted = true;
+        is_invoice_requested = true;
         co_await async::sleep_for(pause);
     }
-    const payment_response as_before; // stars_request_completed triggers the next read
-    co_return as_before;
+    const payment_response unchanged; // stars_request_completed triggers the next read
+    co_return unchanged;
 }
 
 async::task<payment_response> stars::fetch_payment(

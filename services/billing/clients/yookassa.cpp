@@ -126,9 +126,9 @@ bool is_self_employed_account(const provider_account& account)
 // A prepayment includes its VAT, so its receipt names the calculated rate: 22/122 instead of 22 %.
 int vat_code_of_prepayment(int vat_code)
 {
-    for (const auto& [plain, calculated] : {std::pair{3, 5}, {4, 6}, {7, 9}, {8, 10}, {11, 12}})
+    for (const auto& [plain, calculated_code] : {std::pair{3, 5}, {4, 6}, {7, 9}, {8, 10}, {11, 12}})
         if (vat_code == plain)
-            return calculated;
+            return calculated_code;
     return vat_code;
 }
 
@@ -200,8 +200,8 @@ std::string final_receipt_body(const provider_account& account, const payment_re
 
 bool settles_prepayment(const nlohmann::json& receipt)
 {
-    for (const auto& one : fields::json_member(receipt, "settlements"))
-        if (fields::json_text(one, "type") == "prepayment")
+    for (const auto& settlement : fields::json_member(receipt, "settlements"))
+        if (fields::json_text(settlement, "type") == "prepayment")
             return fields::json_text(receipt, "type") == "payment";
     return false;
 }
@@ -218,17 +218,17 @@ receipt_response parse_final_receipt(const nlohmann::json& object)
 }
 
 // One page of a list: "/payments?created_at.gte=…".
-std::string list_page_path(const char* what, base::time_point since, const std::string& cursor)
+std::string list_page_path(const char* resource_path, base::time_point since, const std::string& cursor)
 {
-    const auto at = base::to_iso8601(since).substr(0, 23) + "Z"; // milliseconds
-    std::string out = std::string(what) + "?limit=100&created_at.gte=" + base::percent_encode(at);
+    const auto time = base::to_iso8601(since).substr(0, 23) + "Z"; // milliseconds
+    std::string out = std::string(resource_path) + "?limit=100&created_at.gte=" + base::percent_encode(time);
     return cursor.empty() ? out : out + "&cursor=" + base::percent_encode(cursor);
 }
 
 base::time_point parse_time_field(const nlohmann::json& object, const char* name)
 {
-    const auto at = base::parse_iso8601(fields::json_text(object, name));
-    return at.has_value() ? *at : base::time_point{};
+    const auto time = base::parse_iso8601(fields::json_text(object, name));
+    return time.has_value() ? *time : base::time_point{};
 }
 
 provider_refund parse_provider_refund(const nlohmann::json& object)
@@ -244,18 +244,18 @@ provider_refund parse_provider_refund(const nlohmann::json& object)
 
 void validate_tax_settings(const provider_account& account)
 {
-    using texts::say;
+    using texts::msg;
     const auto vat_code = fields::json_text(account.settings, "vat_code");
     if (is_self_employed_account(account)) {
         if (!vat_code.empty() && vat_code != "1")
-            throw validation_error("vat_code", say("Self-employed sellers do not pay VAT. Select “No VAT”."));
+            throw validation_error("vat_code", msg("Self-employed sellers do not pay VAT. Select “No VAT”."));
         return;
     }
     if (fields::json_text(account.settings, "tax_system").empty())
-        throw validation_error("tax_system", say("Select your tax system. It appears on every receipt."));
+        throw validation_error("tax_system", msg("Select your tax system. It appears on every receipt."));
     site::validate_number(fields::json_text(account.settings, "tax_system"), "tax_system", 1, 6);
     if (vat_code.empty())
-        throw validation_error("vat_code", say("Select a VAT rate. It appears on every receipt."));
+        throw validation_error("vat_code", msg("Select a VAT rate. It appears on every receipt."));
     site::validate_number(vat_code, "vat_code", 1, 12);
 }
 
@@ -285,10 +285,10 @@ async::task<provider_reply> yookassa::send(const provider_account& account, http
             base::to_base64(fields::json_text(account.settings, "shop_id") + ":" + account.secret.expose()));
     request.deadline = yookassa_timeout;
     request.upstream = "yookassa";
-    auto sent = co_await web_.send(std::move(request));
-    auto out = parse_provider_reply(std::move(sent), "yookassa");
-    if (auto word = fields::json_text(out.body, "code"); !word.empty())
-        out.problem = std::move(word);
+    auto result = co_await web_.send(std::move(request));
+    auto out = parse_provider_reply(std::move(result), "yookassa");
+    if (auto error_code = fields::json_text(out.body, "code"); !error_code.empty())
+        out.problem = std::move(error_code);
     co_return out;
 }
 
@@ -313,17 +313,17 @@ async::task<provider_reply> yookassa::post(
 
 async::task<account_mode> yookassa::verify_account(const provider_account& account)
 {
-    using texts::say;
+    using texts::msg;
     site::validate_number(fields::json_text(account.settings, "shop_id"), "shop_id", 1, 999'999'999'999);
     validate_tax_settings(account);
     site::validate_key(account.secret.expose(), "secret");
     const auto me = co_await get(account, "/me");
     if (me.is_auth_error())
-        throw validation_error("secret", say("YooKassa does not recognize this shop ID and secret key."));
+        throw validation_error("secret", msg("YooKassa does not recognize this shop ID and secret key."));
     if (!me.is_ok())
         throw base::dependency_down("YooKassa did not respond: " + me.problem);
     if (fields::json_text(me.body, "status") == "disabled") // provider's word
-        throw validation_error("shop_id", say("YooKassa has disabled this shop."));
+        throw validation_error("shop_id", msg("YooKassa has disabled this shop."));
     co_return parse_account_mode(account, me.body);
 }
 
@@ -333,18 +333,18 @@ async::task<payment_response> yookassa::create_payment(
     if (base::now() - request.first_asked_at > idempotency_key_ttl)
         co_return co_await find_in_yookassa_list(account, request);
     auto body = create_payment_body(account, request);
-    const auto got = co_await post(account, "/payments", std::move(body), request.provider_idempotency_key);
-    if (got.is_ok())
-        co_return parse_payment(account, got.body);
-    if (is_idempotency_key_reused(got)) // our settings or texts changed since the first call
+    const auto reply = co_await post(account, "/payments", std::move(body), request.provider_idempotency_key);
+    if (reply.is_ok())
+        co_return parse_payment(account, reply.body);
+    if (is_idempotency_key_reused(reply)) // our settings or texts changed since the first call
         co_return co_await find_in_yookassa_list(account, request);
-    auto out = unknown_outcome_response<payment_response>(got);
-    if (got.is_rejected()) {
+    auto out = unknown_outcome_response<payment_response>(reply);
+    if (reply.is_rejected()) {
         out.is_known = true;
-        out.is_mode_outdated = fields::json_text(got.body, "parameter") == "receipt";
+        out.is_mode_outdated = fields::json_text(reply.body, "parameter") == "receipt";
         out.transition = payment_trigger::refused;
     }
-    if (request.saves_method && got.status == 403)
+    if (request.saves_method && reply.status == 403)
     { // a live shop needs its manager's approval for recurring payments
         out.is_renewal_rejected = true;
         out.detail = "renewal_unavailable";
@@ -364,13 +364,13 @@ async::task<payment_response> yookassa::charge_saved_method(
     const provider_account& account, const payment_request& request)
 {
     auto body = create_payment_body(account, request);
-    const auto got = co_await post(account, "/payments", std::move(body), request.provider_idempotency_key);
-    if (got.is_ok())
-        co_return parse_payment(account, got.body);
-    const auto parameter = fields::json_text(got.body, "parameter");
-    auto out = unknown_outcome_response<payment_response>(got);
-    out.is_mode_outdated = got.is_rejected() && parameter == "receipt";
-    out.is_charge_rejected = got.is_rejected() && !got.is_auth_error();
+    const auto reply = co_await post(account, "/payments", std::move(body), request.provider_idempotency_key);
+    if (reply.is_ok())
+        co_return parse_payment(account, reply.body);
+    const auto parameter = fields::json_text(reply.body, "parameter");
+    auto out = unknown_outcome_response<payment_response>(reply);
+    out.is_mode_outdated = reply.is_rejected() && parameter == "receipt";
+    out.is_charge_rejected = reply.is_rejected() && !reply.is_auth_error();
     if (out.is_charge_rejected && parameter == "payment_method_id") {
         out.is_known = true;
         out.transition = payment_trigger::refused;
@@ -383,19 +383,19 @@ async::task<bool> yookassa::knows_saved_method(
     const provider_account& account, std::string, std::string payment)
 {
     auto path = "/payments/" + base::percent_encode(payment);
-    const auto got = co_await get(account, std::move(path));
-    if (!got.is_ok() && !got.is_rejected())
-        throw base::dependency_down("YooKassa did not respond: " + got.problem);
-    co_return got.is_ok();
+    const auto reply = co_await get(account, std::move(path));
+    if (!reply.is_ok() && !reply.is_rejected())
+        throw base::dependency_down("YooKassa did not respond: " + reply.problem);
+    co_return reply.is_ok();
 }
 
 async::task<payment_response> yookassa::fetch_payment(
     const provider_account& account, const payment_request& request)
 {
     auto path = "/payments/" + base::percent_encode(request.provider_object_id);
-    const auto got = co_await get(account, std::move(path));
-    co_return got.is_ok() ? parse_payment(account, got.body)
-                          : unknown_outcome_response<payment_response>(got);
+    const auto reply = co_await get(account, std::move(path));
+    co_return reply.is_ok() ? parse_payment(account, reply.body)
+                            : unknown_outcome_response<payment_response>(reply);
 }
 
 async::task<payment_response> yookassa::search_payments(
@@ -405,13 +405,13 @@ async::task<payment_response> yookassa::search_payments(
     std::string cursor;
     do {
         auto path = list_page_path("/payments", since - max_clock_skew, cursor);
-        const auto got = co_await get(account, std::move(path));
-        if (!got.is_ok())
-            co_return unknown_outcome_response<payment_response>(got);
-        for (const auto& one : fields::json_member(got.body, "items"))
-            if (fields::json_text(fields::json_member(one, "metadata"), "reference") == reference)
-                co_return parse_payment(account, one);
-        cursor = fields::json_text(got.body, "next_cursor");
+        const auto reply = co_await get(account, std::move(path));
+        if (!reply.is_ok())
+            co_return unknown_outcome_response<payment_response>(reply);
+        for (const auto& item : fields::json_member(reply.body, "items"))
+            if (fields::json_text(fields::json_member(item, "metadata"), "reference") == reference)
+                co_return parse_payment(account, item);
+        cursor = fields::json_text(reply.body, "next_cursor");
     } while (!cursor.empty());
     const payment_response none;
     co_return none;
@@ -432,24 +432,24 @@ async::task<refund_response> yookassa::refund(const provider_account& account, c
 {
     if (!request.provider_object_id.empty()) {
         auto path = "/refunds/" + base::percent_encode(request.provider_object_id);
-        const auto got = co_await get(account, std::move(path));
-        co_return got.is_ok() ? parse_refund(account, got.body)
-                              : unknown_outcome_response<refund_response>(got);
+        const auto reply = co_await get(account, std::move(path));
+        co_return reply.is_ok() ? parse_refund(account, reply.body)
+                                : unknown_outcome_response<refund_response>(reply);
     }
     const bool lacks_email = account.mode.issues_receipts && request.payment.email.empty() &&
                              request.amount != request.payment.amount;
     if (lacks_email || base::now() - request.first_asked_at > idempotency_key_ttl)
         co_return co_await find_in_yookassa_list(account, request);
     auto body = create_refund_body(account, request);
-    const auto got = co_await post(account, "/refunds", std::move(body), request.provider_idempotency_key);
-    if (got.is_ok())
-        co_return parse_refund(account, got.body);
-    if (is_idempotency_key_reused(got))
+    const auto reply = co_await post(account, "/refunds", std::move(body), request.provider_idempotency_key);
+    if (reply.is_ok())
+        co_return parse_refund(account, reply.body);
+    if (is_idempotency_key_reused(reply))
         co_return co_await find_in_yookassa_list(account, request);
     // Rejected keys do not fail the refund: it goes through once the seller has corrected the keys.
-    if (!got.is_rejected() || got.is_auth_error())
-        co_return unknown_outcome_response<refund_response>(got);
-    co_return co_await handle_refund_rejection(account, request, got.problem);
+    if (!reply.is_rejected() || reply.is_auth_error())
+        co_return unknown_outcome_response<refund_response>(reply);
+    co_return co_await handle_refund_rejection(account, request, reply.problem);
 }
 
 // Handles a rejected refund. If the whole payment was refunded in YooKassa's dashboard, the buyer has this part too,
@@ -458,15 +458,15 @@ async::task<refund_response> yookassa::handle_refund_rejection(
     const provider_account& account, const refund_request& request, std::string why)
 {
     auto path = "/payments/" + base::percent_encode(request.payment.provider_object_id);
-    const auto got = co_await get(account, std::move(path));
-    const bool is_unknown_there =
-        got.is_rejected() && !got.is_auth_error(); // the account now points to another shop
-    if (!got.is_ok() && !is_unknown_there)
-        co_return unknown_outcome_response<refund_response>(got);
-    const auto amount = parse_amount_object(got.body);
+    const auto reply = co_await get(account, std::move(path));
+    const bool is_unknown_to_provider =
+        reply.is_rejected() && !reply.is_auth_error(); // the account now points to another shop
+    if (!reply.is_ok() && !is_unknown_to_provider)
+        co_return unknown_outcome_response<refund_response>(reply);
+    const auto amount = parse_amount_object(reply.body);
     refund_response out;
-    const bool is_all_back = amount && amount == parse_amount_object(got.body, "refunded_amount");
-    out.transition = is_all_back ? refund_trigger::returned : refund_trigger::refused;
+    const bool is_fully_refunded = amount && amount == parse_amount_object(reply.body, "refunded_amount");
+    out.transition = is_fully_refunded ? refund_trigger::returned : refund_trigger::refused;
     out.detail = std::move(why);
     co_return out;
 }
@@ -475,13 +475,13 @@ async::task<refund_response> yookassa::find_in_yookassa_list(
     const provider_account& account, const refund_request& request)
 {
     auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(request.payment.provider_object_id);
-    const auto got = co_await get(account, std::move(path));
-    if (!got.is_ok())
-        co_return unknown_outcome_response<refund_response>(got);
+    const auto reply = co_await get(account, std::move(path));
+    if (!reply.is_ok())
+        co_return unknown_outcome_response<refund_response>(reply);
     const auto description = refund_description(request);
-    for (const auto& one : fields::json_member(got.body, "items"))
-        if (fields::json_text(one, "description") == description)
-            co_return parse_refund(account, one);
+    for (const auto& item : fields::json_member(reply.body, "items"))
+        if (fields::json_text(item, "description") == description)
+            co_return parse_refund(account, item);
     refund_response out;
     out.transition = refund_trigger::refused;
     out.detail = "not_found";
@@ -492,34 +492,34 @@ async::task<refund_response> yookassa::find_in_yookassa_list(
 async::task<receipt_response> yookassa::issue_final_receipt(
     const provider_account& account, const payment_request& request)
 {
-    receipt_response by_hand;
+    receipt_response manual_receipt;
     if (request.is_retry) {
         auto path = "/receipts?limit=100&payment_id=" + base::percent_encode(request.provider_object_id);
-        const auto known = co_await get(account, std::move(path));
-        if (!known.is_ok() && (!known.is_rejected() || known.is_auth_error()))
-            co_return unknown_outcome_response<receipt_response>(known);
-        for (const auto& one : fields::json_member(known.body, "items"))
-            if (settles_prepayment(one))
-                co_return parse_final_receipt(one);
+        const auto existing = co_await get(account, std::move(path));
+        if (!existing.is_ok() && (!existing.is_rejected() || existing.is_auth_error()))
+            co_return unknown_outcome_response<receipt_response>(existing);
+        for (const auto& receipt : fields::json_member(existing.body, "items"))
+            if (settles_prepayment(receipt))
+                co_return parse_final_receipt(receipt);
     }
     if (!account.mode.issues_receipts || request.email.empty()) // no email: the buyer's account is gone
-        co_return by_hand;
+        co_return manual_receipt;
     auto body = final_receipt_body(account, request);
-    const auto got = co_await post(account, "/receipts", std::move(body), request.payment_id);
-    if (got.is_ok())
-        co_return parse_final_receipt(got.body);
-    if (!got.is_rejected() || got.is_auth_error())
-        co_return unknown_outcome_response<receipt_response>(got);
-    by_hand.detail = got.problem;
-    co_return by_hand;
+    const auto reply = co_await post(account, "/receipts", std::move(body), request.payment_id);
+    if (reply.is_ok())
+        co_return parse_final_receipt(reply.body);
+    if (!reply.is_rejected() || reply.is_auth_error())
+        co_return unknown_outcome_response<receipt_response>(reply);
+    manual_receipt.detail = reply.problem;
+    co_return manual_receipt;
 }
 
 async::task<receipt_status> yookassa::fetch_receipt_status(
     const provider_account& account, std::string provider_object_id, bool is_refund)
 {
     auto path = (is_refund ? "/refunds/" : "/payments/") + base::percent_encode(provider_object_id);
-    const auto got = co_await get(account, std::move(path));
-    co_return got.is_ok() ? receipt_status_of(account, got.body) : receipt_status::pending;
+    const auto reply = co_await get(account, std::move(path));
+    co_return reply.is_ok() ? receipt_status_of(account, reply.body) : receipt_status::pending;
 }
 
 // YooKassa reports disputes by email only.
@@ -532,15 +532,15 @@ async::task<transaction_page> yookassa::list_reversals(
         auto path = "/refunds?limit=100&payment_id=" + base::percent_encode(request.provider_object_id);
         if (!cursor.empty())
             path += "&cursor=" + base::percent_encode(cursor);
-        const auto got = co_await get(account, std::move(path));
-        if (got.is_rejected() && !got.is_auth_error()) // the account now points to another shop
+        const auto reply = co_await get(account, std::move(path));
+        if (reply.is_rejected() && !reply.is_auth_error()) // the account now points to another shop
             break;
-        if (!got.is_ok())
-            throw base::dependency_down("could not fetch refunds from YooKassa: " + got.problem);
-        for (const auto& one : fields::json_member(got.body, "items"))
-            if (fields::json_text(one, "status") == "succeeded") // provider's word
-                out.refunds.push_back(parse_provider_refund(one));
-        cursor = fields::json_text(got.body, "next_cursor");
+        if (!reply.is_ok())
+            throw base::dependency_down("could not fetch refunds from YooKassa: " + reply.problem);
+        for (const auto& item : fields::json_member(reply.body, "items"))
+            if (fields::json_text(item, "status") == "succeeded") // provider's word
+                out.refunds.push_back(parse_provider_refund(item));
+        cursor = fields::json_text(reply.body, "next_cursor");
     } while (!cursor.empty());
     co_return out;
 }
@@ -573,25 +573,26 @@ std::optional<webhook_event> yookassa::parse_webhook(
 async::task<transaction_page> yookassa::list_transactions(
     const provider_account& account, base::time_point since, const std::string& from)
 {
-    const bool are_refunds = from.starts_with("refunds ");
+    const bool is_listing_refunds = from.starts_with("refunds ");
     const auto cursor = from.substr(std::min(from.size(), from.find(' ') + 1));
-    auto path = list_page_path(are_refunds ? "/refunds" : "/payments", since, cursor) + "&status=succeeded";
-    const auto got = co_await get(account, std::move(path));
-    if (!got.is_ok())
-        throw base::dependency_down("could not fetch a list from YooKassa: " + got.problem);
+    auto path =
+        list_page_path(is_listing_refunds ? "/refunds" : "/payments", since, cursor) + "&status=succeeded";
+    const auto reply = co_await get(account, std::move(path));
+    if (!reply.is_ok())
+        throw base::dependency_down("could not fetch a list from YooKassa: " + reply.problem);
     transaction_page out;
-    for (const auto& one : fields::json_member(got.body, "items")) {
-        if (are_refunds)
-            out.refunds.push_back(parse_provider_refund(one));
+    for (const auto& item : fields::json_member(reply.body, "items")) {
+        if (is_listing_refunds)
+            out.refunds.push_back(parse_provider_refund(item));
         else
-            out.payments.push_back({fields::json_text(one, "id"),
-                fields::json_text(fields::json_member(one, "metadata"), "reference"),
-                payment_state::succeeded, parse_amount_object(one), parse_time_field(one, "created_at")});
+            out.payments.push_back({fields::json_text(item, "id"),
+                fields::json_text(fields::json_member(item, "metadata"), "reference"),
+                payment_state::succeeded, parse_amount_object(item), parse_time_field(item, "created_at")});
     }
-    const auto next = fields::json_text(got.body, "next_cursor");
+    const auto next = fields::json_text(reply.body, "next_cursor");
     if (!next.empty())
-        out.next = (are_refunds ? "refunds " : "payments ") + next;
-    else if (!are_refunds)
+        out.next = (is_listing_refunds ? "refunds " : "payments ") + next;
+    else if (!is_listing_refunds)
         out.next = "refunds ";
     co_return out;
 }

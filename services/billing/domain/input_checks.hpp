@@ -12,10 +12,10 @@ using site::validate_form_line;
 using site::validation_error;
 
 // Throws `request_error` naming `field`.
-inline currency validate_currency(std::string_view word, const std::string& field)
+inline currency validate_currency(std::string_view code, const std::string& field)
 {
     return parse_currency(
-        site::validate_one_of(word, field, {"RUB", "UAH", "USD", "EUR", "USDT", "TON", "XTR"}))
+        site::validate_one_of(code, field, {"RUB", "UAH", "USD", "EUR", "USDT", "TON", "XTR"}))
         .value();
 }
 

@@ -4,11 +4,11 @@ namespace coursegate::billing {
 namespace {
 
 // A ledger transaction that moves `amount` from one account to another.
-ledger_transaction transfer_entries(const char* what, const base::uuid& id, const char* how,
+ledger_transaction transfer_entries(const char* subject, const base::uuid& id, const char* action,
     const money& amount, std::string_view to, std::string_view from)
 {
     ledger_transaction out;
-    out.key = std::string(what) + "/" + base::to_string(id) + "/" + how;
+    out.key = std::string(subject) + "/" + base::to_string(id) + "/" + action;
     out.currency = amount.currency;
     if (amount.parts != 0)
         out.entries = {{to, amount.parts}, {from, -amount.parts}};

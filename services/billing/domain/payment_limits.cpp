@@ -6,7 +6,7 @@ namespace {
 struct provider_limits
 {
     std::string_view provider;
-    currency in;
+    base::currency currency;
     std::int64_t min_amount, max_amount; // in the currency's minor unit
 };
 
@@ -27,7 +27,7 @@ constexpr provider_limits known_limits[] = {
 std::optional<amount_limits> payment_limits_of(std::string_view provider, currency currency)
 {
     for (const auto& l : known_limits)
-        if (l.provider == provider && l.in == currency)
+        if (l.provider == provider && l.currency == currency)
             return amount_limits{{l.min_amount, currency}, {l.max_amount, currency}};
     return std::nullopt;
 }

@@ -22,7 +22,7 @@ std::optional<hold_reason> hold_of_part(const period_part& part)
 
 } // namespace
 
-period_usability judge_period(const std::vector<period_part>& parts)
+period_usability evaluate_period(const std::vector<period_part>& parts)
 {
     std::vector<hold_reason> holds;
     std::vector<base::time_point> starts;

@@ -48,6 +48,6 @@ struct period_usability
     std::optional<hold_reason> hold{};
     base::time_point usable_from{}; // if there is no hold: when temporary access to the first part ends
 };
-period_usability judge_period(const std::vector<period_part>& parts);
+period_usability evaluate_period(const std::vector<period_part>& parts);
 
 } // namespace coursegate::billing

@@ -5,25 +5,26 @@
 
 namespace coursegate::billing {
 
-std::string normalize_promo_code(std::string_view entered)
+std::string normalize_promo_code(std::string_view raw_code)
 {
-    return input::normalize_uppercase(entered);
+    return input::normalize_uppercase(raw_code);
 }
 
 price_result apply_promo_code(const money& price, const promo_terms& terms, int quantity)
 {
     if (!terms.is_for_it || (terms.amount_off && terms.amount_off->currency != price.currency))
-        return {order_error::code_not_for_this, price};
+        return {order_error::code_not_applicable, price};
     if (!terms.counts)
-        return {order_error::code_over, price};
+        return {order_error::code_inactive, price};
     if (terms.left_for_buyer <= 0)
         return {order_error::code_used, price};
     if (terms.left_over && *terms.left_over <= 0)
         return {order_error::code_sold_out, price};
-    const money cheaper{price.parts / (discounts_one_item_only(terms) ? quantity : 1), price.currency};
-    const auto others = price.parts - cheaper.parts;
+    const money discountable{price.parts / (discounts_one_item_only(terms) ? quantity : 1), price.currency};
+    const auto undiscounted_parts = price.parts - discountable.parts;
     return {std::nullopt,
-        {others + base::discounted_price(cheaper, terms.percent, terms.amount_off).parts, price.currency}};
+        {undiscounted_parts + base::discounted_price(discountable, terms.percent, terms.amount_off).parts,
+            price.currency}};
 }
 
 } // namespace coursegate::billing

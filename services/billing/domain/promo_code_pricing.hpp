@@ -11,7 +11,7 @@
 namespace coursegate::billing {
 
 // Normalizes a code to its stored form: "весна 5" and "ВЕСНА5" are the same code.
-std::string normalize_promo_code(std::string_view entered);
+std::string normalize_promo_code(std::string_view raw_code);
 
 // Why an order is rejected.
 enum class order_error
@@ -21,15 +21,15 @@ enum class order_error
     price_changed, // the page showed another price
     terms_changed, // the page showed another access period, contents, terms of sale or renewal price
     no_such_code,
-    code_over,     // the code has expired, or is disabled
+    code_inactive, // the code has expired, or is disabled
     code_sold_out, // the code has no uses left
     code_used,     // this buyer has reached the code's limit per person
-    code_not_for_this,
-    code_leaves_too_little, // no payment method accepts the reduced price
-    bought_already,         // the buyer already owns the contents for at least as long
-    quantity_too_large,     // above the quantity limit per order or per person
-    another_order,          // the order id belongs to another product or another buyer
-    too_many_codes,         // too many wrong codes within an hour
+    code_not_applicable,
+    code_total_below_minimum, // no payment method accepts the reduced price
+    bought_already,           // the buyer already owns the contents for at least as long
+    quantity_too_large,       // above the quantity limit per order or per person
+    another_order,            // the order id belongs to another product or another buyer
+    too_many_codes,           // too many wrong codes within an hour
     too_many_orders,
     sold_out,      // fewer seats are free than the buyer wants
     held_too_long, // the buyer has held seats repeatedly without paying

@@ -11,11 +11,13 @@ namespace coursegate::billing {
 inline constexpr int max_order_quantity =
     10; // in one order; the table `orders` and quantity_limit() repeat it
 
-// Prorates `whole` for `quantity` out of `of` items, rounded down. The full quantity gets the whole amount, so
+// Prorates `total` for `quantity` out of `total_quantity` items, rounded down. The full quantity gets the whole amount, so
 // successive shares of the remainder add up exactly.
-inline money prorate_amount(const money& whole, int quantity, int of)
+inline money prorate_amount(const money& total, int quantity, int total_quantity)
 {
-    return {whole.parts / of * quantity + whole.parts % of * quantity / of, whole.currency};
+    return {
+        total.parts / total_quantity * quantity + total.parts % total_quantity * quantity / total_quantity,
+        total.currency};
 }
 
 struct receipt_line
@@ -26,13 +28,13 @@ struct receipt_line
 // One line, or two whose prices differ by the smallest coin, that add up to `total` exactly. No line costs 0.
 inline std::vector<receipt_line> split_into_receipt_lines(const money& total, int quantity)
 {
-    const auto each = total.parts / quantity;
-    const auto dearer = static_cast<int>(total.parts % quantity);
+    const auto unit_parts = total.parts / quantity;
+    const auto rounded_up_count = static_cast<int>(total.parts % quantity);
     std::vector<receipt_line> out;
-    if (each > 0)
-        out.push_back({quantity - dearer, {each, total.currency}});
-    if (dearer > 0)
-        out.push_back({dearer, {each + 1, total.currency}});
+    if (unit_parts > 0)
+        out.push_back({quantity - rounded_up_count, {unit_parts, total.currency}});
+    if (rounded_up_count > 0)
+        out.push_back({rounded_up_count, {unit_parts + 1, total.currency}});
     return out;
 }
 

@@ -61,13 +61,13 @@ base::time_point last_check_time(const renewal_state& state)
 
 renewal_step decide_hold(const renewal_state& state, hold_reason why)
 {
-    const bool ends = why == hold_reason::archived;
-    if (ends && state.now >= last_check_time(state))
+    const bool ends_subscription = why == hold_reason::archived;
+    if (ends_subscription && state.now >= last_check_time(state))
         return cancel_for(cancel_reason::goods_ended);
     if (state.hold != why)
         return {.action = renewal_action::hold, .hold = why};
     const base::time_point next = state.now + hold_recheck_interval;
-    return wait_until(ends ? std::min(next, last_check_time(state)) : next);
+    return wait_until(ends_subscription ? std::min(next, last_check_time(state)) : next);
 }
 
 // Nobody pays for the time of a hold, nor for the day of notice after it.
@@ -139,7 +139,7 @@ charge_status classify_decline(std::string_view detail)
     if (detail == "permission_revoked")
         return charge_status::revoked;
     return std::ranges::count(temporary_declines, detail) > 0 ? charge_status::declined
-                                                              : charge_status::declined_for_good;
+                                                              : charge_status::declined_permanently;
 }
 
 std::optional<hold_reason> reason_to_postpone(const renewal_state& state)
@@ -151,11 +151,11 @@ std::optional<hold_reason> reason_to_postpone(const renewal_state& state)
     // We cannot move Telegram's charge. After a short cover it pays for the time that follows, or a pass for a day
     // would earn a free month.
     const auto covered_until = std::max(state.next_period_at, state.period.usable_from);
-    const auto tolerated =
+    const auto coverage_limit =
         is_provider_charge_awaited(state)
             ? std::max(state.now, state.renews_at) + star_period - grace
             : std::max(state.now + reminder_notice(state), state.renews_at) + charge_lead_time;
-    return covered_until > tolerated ? std::optional(hold_reason::covered) : std::nullopt;
+    return covered_until > coverage_limit ? std::optional(hold_reason::covered) : std::nullopt;
 }
 
 bool is_charge_still_due(const renewal_state& state)
@@ -185,7 +185,7 @@ renewal_step decide_renewal(const renewal_state& state)
     const auto step = decide_payment(state);
     if (const auto start = start_after_outage(state);
         step.action != renewal_action::cancel && start > state.next_period_at)
-        return {renewal_action::make_up_outage, start};
+        return {renewal_action::compensate_outage, start};
     // The end of a course may be most of a year away, and that is too long to give for free.
     if (step.action != renewal_action::wait || state.hold == hold_reason::course_ending)
         return step;

@@ -57,7 +57,7 @@ enum class charge_status
     none,
     pending,  // the outcome is not known yet
     declined, // may succeed another day
-    declined_for_good,
+    declined_permanently,
     revoked,
 };
 // `detail`: the provider's reason for declining a charge of a saved method.
@@ -90,8 +90,8 @@ enum class renewal_action
     wait,
     extend_access, // to `at`
     hold,
-    reschedule,     // ends a hold; the next period counts from `at`
-    make_up_outage, // the next period counts from `at`
+    reschedule,        // ends a hold; the next period counts from `at`
+    compensate_outage, // the next period counts from `at`
     remind,
     charge,
     begin_grace,

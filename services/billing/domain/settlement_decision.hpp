@@ -30,7 +30,7 @@ struct settlement_input
 {
     order_state state = order_state::open;
     std::int64_t total = 0;
-    std::int64_t at_hand = 0;       // received, and neither spent nor being refunded
+    std::int64_t available = 0;     // received, and neither spent nor being refunded
     bool is_owned = false;          // the buyer already owns the contents for at least as long
     bool has_ended = false;         // the product's end date has passed
     bool holds_code_use = true;     // the order holds a use of its promo code, or needs none
@@ -44,7 +44,7 @@ struct settlement
 {
     bool pays_order = false;
     std::int64_t refund_amount = 0;
-    auto_refund_reason why = auto_refund_reason::overpaid; // valid only if refund_amount > 0
+    auto_refund_reason refund_reason = auto_refund_reason::overpaid; // valid only if refund_amount > 0
 };
 settlement decide_settlement(const settlement_input& input);
 

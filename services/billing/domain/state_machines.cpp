@@ -7,9 +7,9 @@ template <class State, class Trigger>
 state_transition build_transition(Trigger trigger)
 {
     state_transition out;
-    for (const auto& [state, word] : base::enumerators<State>)
+    for (const auto& [state, name] : base::enumerators<State>)
         if (const auto next = next_state(state, trigger)) {
-            out.from.emplace_back(word);
+            out.from.emplace_back(name);
             out.to = base::name_of(*next);
         }
     return out;

@@ -21,7 +21,7 @@ enum class unlock_mode
 BOOST_DESCRIBE_ENUM(unlock_mode, no_videos, immediate, on_progress, mixed)
 
 // What a seller may choose: "immediate" or "on_progress". Throws `request_error` naming `field`.
-unlock_mode validate_unlock_mode(std::string_view word, const std::string& field);
+unlock_mode validate_unlock_mode(std::string_view name, const std::string& field);
 
 inline bool requires_passed_lessons(unlock_mode mode)
 {

@@ -25,11 +25,11 @@ using namespace std::chrono_literals;
 
 constexpr int rows_per_transaction = 200;
 
-// Repeats `some`, one transaction at a time, until nothing is left to do.
-async::task<void> run_in_batches(db::pool& db, std::function<int(db::transaction&)> some)
+// Repeats `process_batch`, one transaction at a time, until nothing is left to do.
+async::task<void> run_in_batches(db::pool& db, std::function<int(db::transaction&)> process_batch)
 {
-    for (int done = rows_per_transaction; done == rows_per_transaction;)
-        done = co_await db.transact(some);
+    for (int processed = rows_per_transaction; processed == rows_per_transaction;)
+        processed = co_await db.transact(process_batch);
 }
 
 async::task<void> sync_listings_and_eligibility(db::pool& db)
@@ -47,12 +47,12 @@ async::task<void> process_all_waitlists(db::pool& db)
 
 async::task<void> run_ledger_check(db::pool& db)
 {
-    static auto& shown = metrics::get_gauge(
+    static auto& gauge = metrics::get_gauge(
         "coursegate_ledger_errors", "Orders whose payments, refunds and ledger entries do not balance");
     const auto imbalances = co_await db.transact(check_ledger_balances);
-    if (imbalances > shown.value())
+    if (imbalances > gauge.value())
         log::error("ledger_errors", {{"orders", imbalances}});
-    shown.set(imbalances);
+    gauge.set(imbalances);
 }
 
 async::task<void> update_unsettled_metrics(db::pool& db)

@@ -80,9 +80,9 @@ struct on_free_order_requested
     async::task<events::verdict> operator()(
         const events::free_order_requested& event, events::message_context&) const
     {
-        auto give = [&](db::transaction& tx) { create_guest_order(tx, event); };
+        auto create_order_for_guest = [&](db::transaction& tx) { create_guest_order(tx, event); };
         try {
-            co_await db.transact(give);
+            co_await db.transact(create_order_for_guest);
             co_return events::verdict::ack();
         }
         catch (const site::request_error&) { // a retry would be refused, too

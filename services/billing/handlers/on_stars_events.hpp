@@ -19,8 +19,8 @@ struct on_stars_paid
     async::task<events::verdict> operator()(
         const events::stars_paid& event, events::message_context& context) const
     {
-        const auto because = context.envelope.as_cause();
-        co_await db.transact([&](db::transaction& tx) { record_star_charge(tx, event, because); });
+        const auto cause = context.envelope.as_cause();
+        co_await db.transact([&](db::transaction& tx) { record_star_charge(tx, event, cause); });
         co_return events::verdict::ack();
     }
 };

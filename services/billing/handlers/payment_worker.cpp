@@ -92,8 +92,8 @@ async::task<std::chrono::microseconds> payment_worker::process_due_payments()
         const auto capacity = static_cast<int>(max_concurrent_calls - calls_.running());
         auto due = co_await db_.transact(
             [&](db::transaction& tx) { return claim_due_payments(tx, keys_, capacity); });
-        for (auto& one : due) {
-            const auto p = with_return_url(std::move(one));
+        for (auto& due_item : due) {
+            const auto p = with_return_url(std::move(due_item));
             calls_.spawn("billing.payment", [this, p] { return poll_payment(p); });
         }
         if (due.empty())
@@ -127,24 +127,25 @@ async::task<void> payment_worker::poll_payment(payment_ptr due)
 }
 
 async::task<void> payment_worker::poll_payment_and_signal(
-    payment_ptr due, std::shared_ptr<async::signal> done)
+    payment_ptr due, std::shared_ptr<async::signal> finished)
 {
     co_await poll_payment(due);
-    done->set();
+    finished->set();
 }
 
 async::task<bool> payment_worker::poll_payment_now(const base::uuid& payment_id)
 {
-    auto taken =
+    auto claimed =
         co_await db_.transact([&](db::transaction& tx) { return claim_payment(tx, keys_, payment_id); });
-    if (!taken) { // a worker is already asking, after the provider's webhook: its response comes in a moment
+    if (!claimed)
+    { // a worker is already asking, after the provider's webhook: its response comes in a moment
         co_await async::sleep_for(400ms);
         co_return false;
     }
-    const auto p = with_return_url(std::move(*taken));
-    const auto done = std::make_shared<async::signal>(executor_);
-    if (calls_.spawn("billing.payment", [this, p, done] { return poll_payment_and_signal(p, done); }))
-        co_await done->wait_for(checkout_wait_timeout);
+    const auto p = with_return_url(std::move(*claimed));
+    const auto finished = std::make_shared<async::signal>(executor_);
+    if (calls_.spawn("billing.payment", [this, p, finished] { return poll_payment_and_signal(p, finished); }))
+        co_await finished->wait_for(checkout_wait_timeout);
     co_return true;
 }
 
@@ -162,8 +163,8 @@ async::task<std::chrono::microseconds> payment_worker::process_due_subscriptions
         return claim_due_subscriptions(tx, capacity);
     });
     for (auto& r : releases) {
-        const auto one = std::make_shared<const due_release>(std::move(r));
-        calls_.spawn("billing.release_method", [this, one] { return release_method(one); });
+        const auto release = std::make_shared<const due_release>(std::move(r));
+        calls_.spawn("billing.release_method", [this, release] { return release_method(release); });
     }
     co_await db::transact_each(db_, due, "could not advance a subscription", advance_subscription);
     co_return due.empty() && releases.empty() ? std::chrono::microseconds(db::fallback_interval) : 0us;
@@ -176,9 +177,9 @@ async::task<payment_response> payment_worker::charge_once(provider& by, payment_
     auto out = co_await by.find_charge(due->account, due->request);
     if (!out.is_known || out.transition)
         co_return out;
-    const bool is_wanted =
+    const bool is_still_due =
         co_await db_.snapshot([&](db::transaction& tx) { return may_charge(tx, due->request.payment_id); });
-    if (!is_wanted) {
+    if (!is_still_due) {
         out.transition = payment_trigger::refused; // reconciliation finds a call that was still under way
         out.detail = "order_closed";
         co_return out;
@@ -212,8 +213,8 @@ async::task<std::chrono::microseconds> payment_worker::process_due_refunds()
         auto due = co_await db_.transact(
             [&](db::transaction& tx) { return claim_due_refunds(tx, keys_, capacity); });
         for (auto& r : due) {
-            const auto one = std::make_shared<const due_refund>(std::move(r));
-            calls_.spawn("billing.refund", [this, one] { return send_refund(one); });
+            const auto job = std::make_shared<const due_refund>(std::move(r));
+            calls_.spawn("billing.refund", [this, job] { return send_refund(job); });
         }
         if (due.empty())
             co_return db::fallback_interval;
@@ -247,13 +248,13 @@ async::task<std::chrono::microseconds> payment_worker::process_due_reversals()
     const auto capacity = static_cast<int>(max_concurrent_calls - calls_.running());
     std::optional<base::time_point> next;
     auto due = co_await db_.transact([&](db::transaction& tx) {
-        auto taken = claim_due_reversals(tx, keys_, capacity);
+        auto claimed = claim_due_reversals(tx, keys_, capacity);
         next = next_reversals_poll_time(tx);
-        return taken;
+        return claimed;
     });
     for (auto& r : due) {
-        const auto one = std::make_shared<const due_reversals>(std::move(r));
-        calls_.spawn("billing.reversals", [this, one] { return fetch_reversals(one); });
+        const auto job = std::make_shared<const due_reversals>(std::move(r));
+        calls_.spawn("billing.reversals", [this, job] { return fetch_reversals(job); });
     }
     // Reversals are rare, and a webhook wakes the loop. It polls only for the work of an instance that has died.
     const std::chrono::microseconds timeout = 30s;
@@ -286,17 +287,17 @@ async::task<std::chrono::microseconds> payment_worker::process_due_receipts()
     const auto capacity = static_cast<int>(max_concurrent_calls / 2 - calls_.running());
     std::vector<receipt_check> checks;
     auto due = co_await db_.transact([&](db::transaction& tx) {
-        auto taken = claim_due_receipts(tx, keys_, capacity);
-        checks = claim_receipt_checks(tx, keys_, capacity - static_cast<int>(taken.size()));
-        return taken;
+        auto claimed = claim_due_receipts(tx, keys_, capacity);
+        checks = claim_receipt_checks(tx, keys_, capacity - static_cast<int>(claimed.size()));
+        return claimed;
     });
     for (auto& r : due) {
-        const auto one = std::make_shared<const due_receipt>(std::move(r));
-        calls_.spawn("billing.receipt", [this, one] { return send_final_receipt(one); });
+        const auto job = std::make_shared<const due_receipt>(std::move(r));
+        calls_.spawn("billing.receipt", [this, job] { return send_final_receipt(job); });
     }
     for (auto& c : checks) {
-        const auto one = std::make_shared<const receipt_check>(std::move(c));
-        calls_.spawn("billing.receipt_check", [this, one] { return poll_receipt_status(one); });
+        const auto job = std::make_shared<const receipt_check>(std::move(c));
+        calls_.spawn("billing.receipt_check", [this, job] { return poll_receipt_status(job); });
     }
     co_return due.empty() && checks.empty() ? std::chrono::microseconds(db::fallback_interval) : busy_poll;
 }
@@ -324,30 +325,30 @@ async::task<void> payment_worker::poll_receipt_status(std::shared_ptr<const rece
 
 async::task<void> payment_worker::verify_and_save_account(site::actor by, account_input input)
 {
-    auto* there = provider_by_name(input.provider);
-    if (!there)
+    auto* provider = provider_by_name(input.provider);
+    if (!provider)
         throw site::not_found("Unknown payment provider.", "provider");
     verified_account verified;
     verified.is_enabled = input.is_enabled;
     verified.offers_renewal = input.offers_renewal && provider_can_renew(input.provider);
-    verified.payment_window = there->payment_window();
+    verified.payment_window = provider->payment_window();
     for (const auto candidate_currency : {currency::rub, currency::uah, currency::usd, currency::eur,
              currency::usdt, currency::ton, currency::stars})
     {
-        const bool is_wanted =
+        const bool is_selected =
             input.currencies.empty() || std::find(input.currencies.begin(), input.currencies.end(),
                                             candidate_currency) != input.currencies.end();
-        if (is_wanted && there->supports_currency(candidate_currency))
+        if (is_selected && provider->supports_currency(candidate_currency))
             verified.currencies.push_back(candidate_currency);
     }
     if (verified.currencies.empty())
         throw validation_error(
-            "currencies", texts::say("This payment method does not support any of these currencies."));
+            "currencies", texts::msg("This payment method does not support any of these currencies."));
     verified.account =
         co_await db_.transact([&](db::transaction& tx) { return build_candidate_account(tx, keys_, input); });
-    verified.account.mode = co_await there->verify_account(verified.account);
+    verified.account.mode = co_await provider->verify_account(verified.account);
     if (!input.secret.empty())
-        co_await check_subscriber_cards(*there, verified.account, input.subscriptions_affected);
+        co_await check_subscriber_cards(*provider, verified.account, input.subscriptions_affected);
     co_await db_.transact([&](db::transaction& tx) { save_provider_account(tx, keys_, by, verified); });
 }
 
@@ -365,7 +366,7 @@ async::task<void> payment_worker::check_subscriber_cards(
         const bool is_known = co_await by.knows_saved_method(account, card.token, card.provider_object_id);
         if (!is_known || account.mode.is_test)
             throw validation_error("subscriptions_affected",
-                texts::say(
+                texts::msg(
                     "Nothing was saved. This key cannot charge your subscribers’ saved cards: it may be a test key, or belong to another account."));
     }
 }

@@ -70,7 +70,7 @@ private:
 
     payment_ptr with_return_url(due_payment due) const;
     async::task<void> poll_payment(payment_ptr due);
-    async::task<void> poll_payment_and_signal(payment_ptr due, std::shared_ptr<async::signal> done);
+    async::task<void> poll_payment_and_signal(payment_ptr due, std::shared_ptr<async::signal> finished);
     async::task<void> check_subscriber_cards(
         provider& by, const provider_account& account, std::int64_t confirmed);
     async::task<payment_response> charge_once(provider& by, payment_ptr due);

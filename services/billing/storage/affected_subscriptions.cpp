@@ -45,7 +45,7 @@ void end_product_subscriptions(
     const std::int64_t ending = tx.exec(update_ending, product.product_id).affected_rows();
     if (ending > confirmed)
         throw validation_error("subscriptions_ending",
-            texts::say("Nothing was cancelled. Check the number of subscriptions, and confirm it."));
+            texts::msg("Nothing was cancelled. Check the number of subscriptions, and confirm it."));
     if (ending == 0)
         return;
     tx.wake_after_commit(std::string(subscriptions_topic));

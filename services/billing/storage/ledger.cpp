@@ -60,30 +60,31 @@ constexpr int older_orders_per_check = 500;
 // Empty: the order balances.
 std::string describe_imbalance(const pqxx::row& row)
 {
-    const auto in = parse_currency(db::get<std::string>(row, "currency")).value();
-    const auto of = [&](const char* column) { return db::get<std::int64_t>(row, column); };
-    const auto shown_as = [&](std::int64_t parts) {
-        return to_decimal_string({parts, in}) + " " + std::string(to_string(in));
+    const auto order_currency = parse_currency(db::get<std::string>(row, "currency")).value();
+    const auto column_value = [&](const char* column) { return db::get<std::int64_t>(row, column); };
+    const auto format_amount = [&](std::int64_t parts) {
+        return to_decimal_string({parts, order_currency}) + " " + std::string(to_string(order_currency));
     };
-    const auto differ = [&](const char* what, std::int64_t booked, std::int64_t noted) {
-        return std::string(what) + ": " + shown_as(booked) + " in the ledger, " + shown_as(noted) +
-               " recorded";
+    const auto describe_difference = [&](const char* label, std::int64_t in_ledger, std::int64_t recorded) {
+        return std::string(label) + ": " + format_amount(in_ledger) + " in the ledger, " +
+               format_amount(recorded) + " recorded";
     };
-    const auto number = "order " + std::to_string(of("number")) + ", ";
-    if (of("others") > 0)
+    const auto number = "order " + std::to_string(column_value("number")) + ", ";
+    if (column_value("others") > 0)
         return number + "ledger entries in another currency";
-    if (of("sum") != 0)
-        return number + "ledger total: " + shown_as(of("sum")) + " out of balance";
-    if (of("received") != of("paid"))
-        return number + differ("payments", of("received"), of("paid"));
-    if (of("returned") != of("sent_back"))
-        return number + differ("refunds", of("returned"), of("sent_back"));
-    if (of("earned") != of("due"))
-        return number + differ("earned", of("earned"), of("due"));
-    const auto waiting = of("buyers") - of("in_progress");
-    const bool is_enough = waiting >= of("total") && waiting > 0;
+    if (column_value("sum") != 0)
+        return number + "ledger total: " + format_amount(column_value("sum")) + " out of balance";
+    if (column_value("received") != column_value("paid"))
+        return number + describe_difference("payments", column_value("received"), column_value("paid"));
+    if (column_value("returned") != column_value("sent_back"))
+        return number + describe_difference("refunds", column_value("returned"), column_value("sent_back"));
+    if (column_value("earned") != column_value("due"))
+        return number + describe_difference("earned", column_value("earned"), column_value("due"));
+    const auto waiting = column_value("buyers") - column_value("in_progress");
+    const bool is_enough = waiting >= column_value("total") && waiting > 0;
     if (waiting < 0 || (db::get<bool>(row, "waits") ? is_enough : waiting > 0))
-        return number + differ("buyer balance", of("buyers"), of("in_progress"));
+        return number +
+               describe_difference("buyer balance", column_value("buyers"), column_value("in_progress"));
     return "";
 }
 
@@ -134,18 +135,18 @@ int check_ledger_balances(db::transaction& tx)
         const auto older = read_uuid_array(row, "orders");
         orders.insert(orders.end(), older.begin(), older.end());
     }
-    std::vector<base::uuid> wrong;
-    std::vector<std::string> what;
+    std::vector<base::uuid> order_ids;
+    std::vector<std::string> descriptions;
     for (const auto& r : tx.exec(compare_orders, orders))
         if (auto imbalance = describe_imbalance(r); !imbalance.empty()) {
-            wrong.push_back(db::get<base::uuid>(r, "order_id"));
-            what.push_back(std::move(imbalance));
+            order_ids.push_back(db::get<base::uuid>(r, "order_id"));
+            descriptions.push_back(std::move(imbalance));
         }
     for (auto& [stock_id, imbalance] : find_inconsistent_stocks(tx)) { // stored in the column order_id
-        wrong.push_back(stock_id);
-        what.push_back(std::move(imbalance));
+        order_ids.push_back(stock_id);
+        descriptions.push_back(std::move(imbalance));
     }
-    tx.exec(write_imbalances, wrong, what);
+    tx.exec(write_imbalances, order_ids, descriptions);
     tx.exec(update_check_cursor, entry, number);
     return known_imbalance_count(tx);
 }

@@ -47,8 +47,10 @@ method_change_offer load_method_change_offer(db::transaction& tx, const subscrip
         return {};
     method_change_offer out{db::get<int>(next[0], "period"),
         list_payment_methods(tx, subscription.seller_id, subscription.user_id, subscription.amount)};
-    const auto saving = list_saving_providers(tx, find_order(tx, subscription.subscription_id).value());
-    std::erase_if(out.providers, [&](const auto& one) { return std::ranges::count(saving, one) == 0; });
+    const auto saving_providers =
+        list_saving_providers(tx, find_order(tx, subscription.subscription_id).value());
+    std::erase_if(out.providers,
+        [&](const auto& provider) { return std::ranges::count(saving_providers, provider) == 0; });
     return out;
 }
 

@@ -24,7 +24,7 @@ BOOST_DESCRIBE_STRUCT(payment, (),
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement select_methods{"billing.select_methods",
     "select provider from billing.provider_accounts where seller_id = $1 and is_enabled and $2 = any (currencies)"
@@ -148,27 +148,27 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
     const auto order = load_order_for_update(tx, order_id);
     const auto missing = amount_due(tx, order);
     if (missing.parts <= 0)
-        throw validation_error("payment_method", say("No payment is due for this order."));
+        throw validation_error("payment_method", msg("No payment is due for this order."));
     const auto found =
         tx.exec(select_method, order.seller_id, to_string(missing.currency), method, order.user_id, order_id);
     if (found.empty())
-        throw validation_error("payment_method", say("The seller does not accept this payment method."));
+        throw validation_error("payment_method", msg("The seller does not accept this payment method."));
     if (order.holds_seats && is_slow_payment_method(method))
         throw validation_error("payment_method",
-            say("Your seat reservation would expire before a bank transfer arrives. Select another payment "
+            msg("Your seat reservation would expire before a bank transfer arrives. Select another payment "
                 "method."));
     if (!is_within_limits(method, missing))
-        throw validation_error("payment_method", say("This payment method cannot be used to pay {amount}."),
+        throw validation_error("payment_method", msg("This payment method cannot be used to pay {amount}."),
             {{"amount", format_money_neutral(missing)}});
     const auto account_id = db::get<base::uuid>(found[0], "account_id");
     const bool is_test = db::get<bool>(found[0], "is_test");
     if (is_test != order.is_test)
         tx.exec(mark_test_order, order_id, is_test);
     extend_order_expiry(tx, order_id, db::get<base::time_point>(found[0], "until"));
-    if (const auto waits = tx.exec(select_waiting, order_id, account_id, missing.parts); !waits.empty()) {
+    if (const auto waiting = tx.exec(select_waiting, order_id, account_id, missing.parts); !waiting.empty()) {
         // Skips a locked payment: a worker that holds it may be waiting for this order's lock.
-        tx.exec(reselect_payment, db::get<base::uuid>(waits[0], "payment_id"));
-        return read_payment(waits[0]);
+        tx.exec(reselect_payment, db::get<base::uuid>(waiting[0], "payment_id"));
+        return read_payment(waiting[0]);
     }
     check_payment_quota(tx, order_id);
     const auto id = base::new_uuid();
@@ -219,7 +219,7 @@ void confirm_bank_transfer(
         throw site::not_found("Payment not found.", "id");
     const auto payment = read_payment(found[0]);
     if (arrived.parts <= 0 || arrived.currency != payment.amount.currency)
-        throw validation_error("amount", say("Enter the amount received."));
+        throw validation_error("amount", msg("Enter the amount received."));
     const auto [from, to] = transition_for(payment_trigger::succeeded);
     if (tx.exec(update_arrived, payment_id, arrived.parts, from, to).empty())
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,

@@ -135,6 +135,6 @@ struct untracked_payment
 };
 // Books the money once, and settles the order.
 void credit_untracked_payment(
-    db::transaction& tx, const untracked_payment& untracked, const events::cause& because = {});
+    db::transaction& tx, const untracked_payment& untracked, const events::cause& cause = {});
 
 } // namespace coursegate::billing

@@ -22,7 +22,7 @@ namespace coursegate::billing {
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement select_products{"billing.select_products",
     "select * from billing.product_rows, billing.product_unlock_mode(product_id), billing.product_goods(product_id),"
@@ -99,11 +99,11 @@ constexpr db::statement select_covered{"billing.select_covered", R"(
     select distinct s.course_id, s.lesson_id from learning.v_structure s
     join unnest($1::bigint[], $2::bigint[]) as x (c, m) on s.course_id = c and s.module_id = m)"};
 
-currency parse_stored_currency(const std::string& word)
+currency parse_stored_currency(const std::string& code)
 {
-    const auto price_currency = parse_currency(word);
+    const auto price_currency = parse_currency(code);
     if (!price_currency)
-        throw std::logic_error("unknown currency in the database: " + word);
+        throw std::logic_error("unknown currency in the database: " + code);
     return *price_currency;
 }
 
@@ -111,7 +111,7 @@ product read_product(const pqxx::row& row)
 {
     auto out = db::read<product>(row);
     out.term = db::get<term>(row, "term");
-    out.opens = db::get<unlock_mode>(row, "unlock_mode");
+    out.unlock_mode = db::get<unlock_mode>(row, "unlock_mode");
     out.is_sold_per_unit = db::get<bool>(row, "is_by_piece");
     out.is_paused = db::get<bool>(row, "is_paused");
     out.listing_path = db::get<std::string>(row, "listing_path");
@@ -172,17 +172,17 @@ std::vector<content> deduplicate_contents(db::transaction& tx, std::vector<conte
 {
     std::ranges::sort(all);
     all.erase(std::unique(all.begin(), all.end()), all.end());
-    std::vector<std::int64_t> whole, courses, modules;
+    std::vector<std::int64_t> whole_courses, courses, modules;
     for (const auto& entry : all)
         if (is_whole_course(entry))
-            whole.push_back(entry.course_id);
+            whole_courses.push_back(entry.course_id);
         else if (entry.module_id != 0) {
             courses.push_back(entry.course_id);
             modules.push_back(entry.module_id);
         }
     std::erase_if(all, [&](const content& entry) {
         return (entry.module_id != 0 || entry.lesson_id != 0) &&
-               std::ranges::find(whole, entry.course_id) != whole.end();
+               std::ranges::find(whole_courses, entry.course_id) != whole_courses.end();
     });
     for (const auto& r : tx.exec(select_covered, courses, modules))
         std::erase(
@@ -195,46 +195,46 @@ product validate_product(db::transaction& tx, product product)
 {
     product.title = validate_form_line(product.title, "title", 120);
     if (product.title.empty())
-        throw validation_error("title", say("Enter a product title."));
+        throw validation_error("title", msg("Enter a product title."));
     product.description = validate_markdown(product.description, "description", 4000);
     if (product.term == term::days && (product.days < 1 || product.days > 3650))
-        throw validation_error("days", say("Enter an access duration from 1 to 3650 days."));
+        throw validation_error("days", msg("Enter an access duration from 1 to 3650 days."));
     if (product.term == term::until && !product.until)
-        throw validation_error("until", say("Enter the last day of access."));
+        throw validation_error("until", msg("Enter the last day of access."));
     if (product.term == term::until && product.state == product_state::on_sale &&
         *product.until <= base::now())
-        throw validation_error("until", say("The last day of access cannot be in the past."));
+        throw validation_error("until", msg("The last day of access cannot be in the past."));
     if (product.term != term::days)
         product.days = 0;
     if (product.term != term::until)
         product.until.reset();
 
-    const content_columns sent(product.contents);
-    const auto known =
-        tx.exec(count_contents, product.seller_id, sent.courses, sent.modules, sent.lessons, sent.items)[0];
-    if (db::get<std::int64_t>(known, "count") != static_cast<std::int64_t>(product.contents.size()))
+    const content_columns columns(product.contents);
+    const auto counts = tx.exec(count_contents, product.seller_id, columns.courses, columns.modules,
+        columns.lessons, columns.items)[0];
+    if (db::get<std::int64_t>(counts, "count") != static_cast<std::int64_t>(product.contents.size()))
         throw validation_error("contents",
-            say("This product includes content that is not in your courses. Select its content again."));
+            msg("This product includes content that is not in your courses. Select its content again."));
     if (product.term != term::forever && !product.contents.empty() &&
-        tx.exec(select_not_per_unit, sent.items).empty())
-        throw validation_error("term", say("This product does not expire. Select “Lifetime access”."));
+        tx.exec(select_not_per_unit, columns.items).empty())
+        throw validation_error("term", msg("This product does not expire. Select “Lifetime access”."));
     product.contents = deduplicate_contents(tx, std::move(product.contents));
 
     std::ranges::sort(product.prices, {}, &money::currency);
     if (std::ranges::adjacent_find(product.prices, {}, &money::currency) != product.prices.end())
-        throw validation_error("prices", say("Enter only one price per currency."));
+        throw validation_error("prices", msg("Enter only one price per currency."));
     if (product.is_free() &&
         std::ranges::any_of(product.prices, [](const money& amount) { return amount.parts != 0; }))
         throw validation_error("prices",
-            say("A price of 0 makes the product free for everyone. Leave the other currencies blank."));
+            msg("A price of 0 makes the product free for everyone. Leave the other currencies blank."));
     if (product.state == product_state::on_sale && product.contents.empty())
         throw validation_error(
-            "contents", say("Select what is included: the whole course, or specific modules or lessons."));
+            "contents", msg("Select what is included: the whole course, or specific modules or lessons."));
     if (product.state == product_state::on_sale && product.prices.empty())
-        throw validation_error("prices", say("Enter at least one price to put the product on sale."));
+        throw validation_error("prices", msg("Enter at least one price to put the product on sale."));
     if (product.state == product_state::on_sale && !product.is_free() &&
         needs_seller_terms(tx, product.seller_id))
-        throw validation_error("state", say("First complete “Seller details and terms” under “Sales”."));
+        throw validation_error("state", msg("First complete “Seller details and terms” under “Sales”."));
     return product;
 }
 
@@ -242,7 +242,7 @@ nlohmann::json product_audit_json(const product& product)
 {
     nlohmann::json out{{"title", product.title}, {"state", base::name_of(product.state)},
         {"term", base::name_of(product.term)}};
-    out["unlock_mode"] = base::name_of(product.opens);
+    out["unlock_mode"] = base::name_of(product.unlock_mode);
     if (product.days != 0)
         out["days"] = product.days;
     if (product.capacity)
@@ -265,12 +265,13 @@ nlohmann::json product_audit_json(const product& product)
 unlock_mode save_unlock_mode(db::transaction& tx, const product& product)
 {
     tx.exec(update_unlock_mode, product.product_id,
-        product.opens == unlock_mode::no_videos ? std::nullopt
-                                                : std::optional(requires_passed_lessons(product.opens)));
-    const auto saved = find_product(tx, product.product_id).value().opens;
-    if (requires_passed_lessons(product.opens) && saved == unlock_mode::immediate)
+        product.unlock_mode == unlock_mode::no_videos
+            ? std::nullopt
+            : std::optional(requires_passed_lessons(product.unlock_mode)));
+    const auto saved = find_product(tx, product.product_id).value().unlock_mode;
+    if (requires_passed_lessons(product.unlock_mode) && saved == unlock_mode::immediate)
         throw validation_error("unlock_mode",
-            say("Videos can unlock as lessons are passed only if the course is restricted to buyers."));
+            msg("Videos can unlock as lessons are passed only if the course is restricted to buyers."));
     return saved;
 }
 
@@ -324,7 +325,7 @@ void save_product(db::transaction& tx, const site::actor& by, const product& par
     tx.exec(delete_contents, product.product_id);
     tx.exec(insert_contents, product.product_id, contents.courses, contents.modules, contents.lessons,
         contents.items);
-    product.opens = save_unlock_mode(tx, product);
+    product.unlock_mode = save_unlock_mode(tx, product);
     save_capacity(tx, product);
     std::vector<std::string> currencies;
     std::vector<std::int64_t> amounts;

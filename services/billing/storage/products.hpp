@@ -64,7 +64,7 @@ struct product
     std::vector<content> contents{}; // sorted by their ids; no content includes another
     std::vector<money> prices{};     // one for each currency, in the order of `currency`
     // To save_product(), `no_videos` means "as before"; a new product then unlocks by passing in paywalled courses.
-    unlock_mode opens = unlock_mode::no_videos;
+    billing::unlock_mode unlock_mode = billing::unlock_mode::no_videos;
     std::optional<int> capacity{};                    // nothing: unlimited
     std::optional<base::uuid> shares_capacity_with{}; // a buyer also takes one of that product's seats
     std::optional<int> seats_left{}; // read only, also of other daemons' goods; nothing: unlimited
@@ -125,7 +125,7 @@ BOOST_DESCRIBE_STRUCT(promo_code, (),
 std::vector<promo_code> list_promo_codes(
     db::transaction& tx, const base::uuid& seller_id); // the newest first
 std::optional<promo_code> find_promo_code(
-    db::transaction& tx, const base::uuid& seller_id, std::string_view entered);
+    db::transaction& tx, const base::uuid& seller_id, std::string_view raw_code);
 // Inserts or updates the code by its id, and leaves `taken` unchanged. Throws `request_error`: naming "code",
 // "percent", "less.amount", "product_id", "max_redemptions", "max_per_person" or "until"; not_found for another seller's
 // code.

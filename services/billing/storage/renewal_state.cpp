@@ -57,9 +57,9 @@ constexpr db::statement select_renewal_state{"billing.select_renewal_state", R"(
 
 } // namespace
 
-period_usability judge_next_period(db::transaction& tx, const base::uuid& subscription_id)
+period_usability evaluate_next_period(db::transaction& tx, const base::uuid& subscription_id)
 {
-    return judge_period(db::read_all<period_part>(tx.exec(select_period_parts, subscription_id)));
+    return evaluate_period(db::read_all<period_part>(tx.exec(select_period_parts, subscription_id)));
 }
 
 renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscription_id)
@@ -67,7 +67,7 @@ renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscrip
     const auto row = tx.exec(select_renewal_state, subscription_id).at(0);
     auto out = db::read<renewal_state>(row);
     out.is_buyer_paying = is_method_change_under_way(tx, subscription_id);
-    out.period = judge_next_period(tx, subscription_id);
+    out.period = evaluate_next_period(tx, subscription_id);
     out.hold = db::get_optional<hold_reason>(row, "hold_reason");
     out.lost_cancellation = db::get_optional<cancel_reason>(row, "pending_cancel_reason");
     const auto charge = db::get_optional<payment_state>(row, "charge_state");
@@ -76,7 +76,7 @@ renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscrip
     else if (charge)
         out.charge = charge_status::pending;
     else if (db::get<bool>(row, "has_missed_stars")) // only Telegram can try again
-        out.charge = charge_status::declined_for_good;
+        out.charge = charge_status::declined_permanently;
     return out;
 }
 

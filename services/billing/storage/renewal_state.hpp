@@ -8,7 +8,7 @@
 
 namespace coursegate::billing {
 
-period_usability judge_next_period(db::transaction& tx, const base::uuid& subscription_id);
+period_usability evaluate_next_period(db::transaction& tx, const base::uuid& subscription_id);
 renewal_state load_renewal_state(db::transaction& tx, const base::uuid& subscription_id);
 
 } // namespace coursegate::billing

@@ -113,7 +113,7 @@ constexpr db::statement select_chargeable{"billing.select_chargeable", R"(
     select o.subscription_id from billing.payments p join billing.orders o using (order_id)
     where p.payment_id = $1 and o.state = 'open' and o.ends_at > now())"};
 
-constexpr db::statement update_woken{"billing.update_woken", R"(
+constexpr db::statement update_due_now{"billing.update_due_now", R"(
     update billing.subscriptions set due_at = now()
     where subscription_id = (select subscription_id from billing.orders where order_id = $1) and state <> 'cancelled')"};
 
@@ -183,7 +183,7 @@ void assign_due_charge(db::transaction& tx, const base::uuid& id, untracked_paym
     charge.order_id = open_next_period(tx, id);
 }
 
-void carry_out(
+void apply_renewal_step(
     db::transaction& tx, const base::uuid& id, const renewal_state& state, const renewal_step& step)
 {
     switch (step.action) {
@@ -203,7 +203,7 @@ void carry_out(
         if (step.at != state.next_period_at)
             close_unpaid_period(tx, id, order_trigger::timed_out);
         return;
-    case renewal_action::make_up_outage:
+    case renewal_action::compensate_outage:
         tx.exec(update_period_start, id, step.at);
         if (state.charge != charge_status::none) // its order has the old dates
             open_next_period(tx, id);
@@ -261,7 +261,7 @@ void advance_subscription(db::transaction& tx, const base::uuid& subscription_id
     for (int steps = 0; steps < max_steps_at_once; ++steps) {
         const auto state = load_renewal_state(tx, subscription_id);
         const auto step = decide_renewal(state);
-        carry_out(tx, subscription_id, state, step);
+        apply_renewal_step(tx, subscription_id, state, step);
         if (step.action == renewal_action::wait || step.action == renewal_action::cancel)
             return;
     }
@@ -277,12 +277,12 @@ bool may_charge(db::transaction& tx, const base::uuid& payment_id)
 
 void wake_subscription_of(db::transaction& tx, const base::uuid& order_id)
 {
-    tx.exec(update_woken, order_id);
+    tx.exec(update_due_now, order_id);
     tx.wake_after_commit(std::string(subscriptions_topic));
 }
 
 void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription_id, untracked_payment charge,
-    const events::cause& because)
+    const events::cause& cause)
 {
     auto subscription = load_subscription_for_update(tx, subscription_id);
     if (!tx.exec(select_credited, charge.account_id, charge.provider_object_id).empty())
@@ -291,7 +291,7 @@ void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription
         follow_term_end(tx, subscription_id);
         const auto step = decide_renewal(load_renewal_state(tx, subscription_id));
         if (step.action == renewal_action::cancel && step.reason != cancel_reason::payment_failed)
-            cancel_subscription(tx, subscription_id, step.reason, because);
+            cancel_subscription(tx, subscription_id, step.reason, cause);
         subscription = find_subscription(tx, subscription_id).value();
     }
     if (subscription.is_cancelled()) {
@@ -301,7 +301,7 @@ void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription
     }
     else if (charge.paid_at > subscription.renews_at - std::chrono::days(grace_days))
         assign_due_charge(tx, subscription_id, charge);
-    credit_untracked_payment(tx, charge, because);
+    credit_untracked_payment(tx, charge, cause);
 }
 
 bool restore_renewal_payment(db::transaction& tx, const provider_account& account, const base::uuid& order_id,

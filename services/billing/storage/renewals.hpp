@@ -32,7 +32,7 @@ void wake_subscription_of(db::transaction& tx, const base::uuid& order_id);
 // Credits a charge that Telegram has made for the subscription. It pays the next period if that is due. It is refunded
 // if it is early, or if the subscription is on hold or cancelled; `charge.order_id` is the order of its invoice.
 void credit_provider_renewal(db::transaction& tx, const base::uuid& subscription_id, untracked_payment charge,
-    const events::cause& because);
+    const events::cause& cause);
 
 // For a payment in the provider's list that a restored backup has lost. If it belongs to a renewal, stores it again
 // for the payment worker to read, and returns true.

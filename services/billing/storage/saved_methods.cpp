@@ -12,8 +12,8 @@ constexpr db::statement insert_saved_method{"billing.insert_saved_method",
 constexpr db::statement select_label{"billing.select_label",
     "select label from billing.saved_methods join billing.subscriptions using (payment_id) where subscription_id = $1"};
 
-constexpr db::statement update_kept{
-    "billing.update_kept", "update billing.saved_methods set detach_at = null where payment_id = $1"};
+constexpr db::statement clear_detach_at{
+    "billing.clear_detach_at", "update billing.saved_methods set detach_at = null where payment_id = $1"};
 
 constexpr db::statement update_released{
     "billing.update_released", "update billing.saved_methods set detach_at = now() where payment_id = $1"};
@@ -57,7 +57,7 @@ std::string load_saved_method_label(db::transaction& tx, const base::uuid& subsc
 
 void keep_saved_method(db::transaction& tx, const base::uuid& payment_id)
 {
-    tx.exec(update_kept, payment_id);
+    tx.exec(clear_detach_at, payment_id);
 }
 
 void schedule_method_release(db::transaction& tx, const base::uuid& payment_id)

@@ -122,7 +122,7 @@ std::optional<int> lock_unreserved_seats(
     return db::get_optional<int>(tx.exec(select_unreserved_seats, product_id, user_id)[0], "capacity");
 }
 
-bool is_hoarding_seats(
+bool has_held_unpaid_seats_too_long(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id, int quantity)
 {
     return !tx.exec(select_is_hoarding, product_id, user_id, quantity).empty();
@@ -169,11 +169,11 @@ void save_capacity(db::transaction& tx, const product& product)
 {
     if (product.capacity && (*product.capacity < 0 || *product.capacity > max_product_capacity))
         throw validation_error(
-            "capacity", texts::say("Enter a number of seats from 0 to 10000, or leave it blank."));
+            "capacity", texts::msg("Enter a number of seats from 0 to 10000, or leave it blank."));
     if (tx.exec(update_seats, product.product_id, product.capacity, product.shares_capacity_with)
             .affected_rows() == 0)
         throw validation_error("shares_capacity_with",
-            texts::say(
+            texts::msg(
                 "You can share capacity only with another of your products that has its own seat limit and "
                 "does not use the capacity of a third product."));
 }

@@ -44,7 +44,7 @@ std::optional<int> lock_unreserved_seats(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id);
 
 // Whether the buyer has held seats without paying for so long that the remaining seats go to others.
-bool is_hoarding_seats(
+bool has_held_unpaid_seats_too_long(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& user_id, int quantity);
 
 // Erases the network of up to `limit` orders that are older than a day; returns how many.

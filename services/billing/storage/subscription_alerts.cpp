@@ -11,7 +11,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // A subscription that is locked now is found by the next run.
 constexpr db::statement update_blocked{"billing.update_blocked", R"(
@@ -46,11 +46,11 @@ void offer_refund(db::transaction& tx, const pqxx::row& offer)
     const auto id = base::to_string(db::get<base::uuid>(offer, "order_id"));
     for (const auto& user_id : list_staff_to_notify(tx, db::get<base::uuid>(offer, "seller_id"), "refunds")) {
         events::notification_requested notification(events::sender::school(), user_id,
-            "sale/" + id + "/blocked", say("A subscriber has lost access"),
-            say("“{title}”, order {number}: the buyer was banned, or a lesson was locked, during the paid period. You can refund the payment."),
+            "sale/" + id + "/blocked", msg("A subscriber has lost access"),
+            msg("“{title}”, order {number}: the buyer was banned, or a lesson was locked, during the paid period. You can refund the payment."),
             {{"title", db::get<std::string>(offer, "title")},
                 {"number", std::to_string(db::get<std::int64_t>(offer, "number"))}});
-        notification.set_link("/admin/sales/orders/" + id, say("View order"));
+        notification.set_link("/admin/sales/orders/" + id, msg("View order"));
         outbox::add(tx, service, notification);
     }
 }
@@ -80,10 +80,10 @@ void notify_staff_of_unknown_card(db::transaction& tx, const base::uuid& subscri
     for (const auto& user_id : list_staff_to_notify(tx, seller_id, "owner")) {
         events::notification_requested notification(events::sender::school(), user_id,
             "sales/" + seller + "/unknown-cards/" + db::get<std::string>(found[0], "day"),
-            say("Saved cards cannot be charged"),
-            say("Your payment provider does not recognize a subscriber’s card, so we asked them to pay again. If you changed your API keys by mistake, restore them within three days."),
+            msg("Saved cards cannot be charged"),
+            msg("Your payment provider does not recognize a subscriber’s card, so we asked them to pay again. If you changed your API keys by mistake, restore them within three days."),
             {});
-        notification.set_link("/admin/sales/payment-methods?seller=" + seller, say("Payment methods"));
+        notification.set_link("/admin/sales/payment-methods?seller=" + seller, msg("Payment methods"));
         outbox::add(tx, service, notification);
     }
 }

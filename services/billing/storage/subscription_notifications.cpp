@@ -10,19 +10,19 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 events::notification_requested subscription_notification(db::transaction& tx,
-    const subscription& subscription, const std::string& what, std::string_view heading,
+    const subscription& subscription, const std::string& key_suffix, std::string_view heading,
     std::string_view text)
 {
     events::notification_requested notification(events::sender::reply(), subscription.user_id,
-        "subscription/" + base::to_string(subscription.subscription_id) + "/" + what, heading, text,
+        "subscription/" + base::to_string(subscription.subscription_id) + "/" + key_suffix, heading, text,
         {{"title", subscription.title},
             {"amount", format_money_for_user(tx, subscription.user_id, subscription.amount)}});
     notification.topic = events::topics::purchases;
     notification.course_id = subscription.course_id;
-    notification.set_link(path_of_subscription(subscription.subscription_id), say("Manage subscription"));
+    notification.set_link(path_of_subscription(subscription.subscription_id), msg("Manage subscription"));
     return notification;
 }
 
@@ -37,18 +37,18 @@ std::string_view hold_cause(hold_reason why)
 {
     switch (why) {
     case hold_reason::covered:
-        return say("You currently have this access from another source.");
+        return msg("You currently have this access from another source.");
     case hold_reason::blocked:
-        return say("The school has restricted your access.");
+        return msg("The school has restricted your access.");
     case hold_reason::unavailable:
-        return say("The content is paused or unavailable right now.");
+        return msg("The content is paused or unavailable right now.");
     case hold_reason::course_ending:
-        return say("The course closes before the next period would end.");
+        return msg("The course closes before the next period would end.");
     case hold_reason::archived:
-        return say(
+        return msg(
             "The course is archived. Unless it is restored, your subscription ends with the paid period.");
     case hold_reason::payment_setup:
-        return say("The seller cannot accept your payment right now.");
+        return msg("The seller cannot accept your payment right now.");
     }
     throw std::logic_error("billing: unknown reason for a hold");
 }
@@ -63,8 +63,8 @@ std::string path_of_subscription(const base::uuid& subscription_id)
 void notify_upcoming_renewal(db::transaction& tx, const subscription& subscription)
 {
     auto notification = subscription_notification(tx, subscription, "reminder/" + schedule_key(subscription),
-        say("“{title}” renews soon"),
-        say("Next payment: {amount}, {when}. If you do not want to renew, cancel your subscription before then."));
+        msg("“{title}” renews soon"),
+        msg("Next payment: {amount}, {when}. If you do not want to renew, cancel your subscription before then."));
     notification.times = {{"when", subscription.renews_at}};
     notification.until = subscription.renews_at;
     outbox::add(tx, service, notification);
@@ -74,12 +74,12 @@ void notify_renewal_failed(db::transaction& tx, const subscription& subscription
 {
     const auto order_id = base::to_string(subscription.unpaid_order_id.value());
     auto notification = subscription_notification(tx, subscription,
-        "failed/" + order_id + "/" + schedule_key(subscription), say("We could not renew “{title}”"),
+        "failed/" + order_id + "/" + schedule_key(subscription), msg("We could not renew “{title}”"),
         will_retry
-            ? say("Your payment of {amount} did not go through. We will try again tomorrow, or you can pay another way. You keep your access until {when}.")
-            : say("Your payment of {amount} did not go through. Pay by {when} to keep your access."));
+            ? msg("Your payment of {amount} did not go through. We will try again tomorrow, or you can pay another way. You keep your access until {when}.")
+            : msg("Your payment of {amount} did not go through. Pay by {when} to keep your access."));
     notification.times = {{"when", subscription.grace_ends_at.value()}};
-    notification.set_link("/purchases/" + order_id, say("Pay now"));
+    notification.set_link("/purchases/" + order_id, msg("Pay now"));
     outbox::add(tx, service, notification);
 }
 
@@ -90,34 +90,34 @@ std::string hold_explanation(const subscription& subscription, const std::string
     if (subscription.hold != hold_reason::archived)
         out.append(" ").append(all.text(language,
             subscription.provider == "stars"
-                ? say("If Telegram charges you in the meantime, we will refund the Stars.")
-                : say("You will not be charged in the meantime, and we will notify you before payments resume.")));
+                ? msg("If Telegram charges you in the meantime, we will refund the Stars.")
+                : msg("You will not be charged in the meantime, and we will notify you before payments resume.")));
     return out;
 }
 
 void notify_renewal_postponed(db::transaction& tx, const subscription& subscription)
 {
     auto notification = subscription_notification(tx, subscription, "postponed/" + schedule_key(subscription),
-        say("Renewal of “{title}” is on hold"), say("{why} You can cancel your subscription at any time."));
+        msg("Renewal of “{title}” is on hold"), msg("{why} You can cancel your subscription at any time."));
     notification.values["why"] =
         hold_explanation(subscription, locale_of_user(tx, subscription.user_id).language);
     outbox::add(tx, service, notification);
 }
 
 void notify_subscription_cancelled(
-    db::transaction& tx, const subscription& subscription, const events::cause& because)
+    db::transaction& tx, const subscription& subscription, const events::cause& cause)
 {
     const bool has_access = subscription.paid_until > base::now() && !subscription.is_blocked;
     auto notification = subscription_notification(tx, subscription, "cancelled",
-        say("Your subscription to “{title}” is cancelled"),
-        has_access ? say("{why} You will not be charged again. You have access until {ends}.")
-                   : say("{why} You will not be charged again."));
+        msg("Your subscription to “{title}” is cancelled"),
+        has_access ? msg("{why} You will not be charged again. You have access until {ends}.")
+                   : msg("{why} You will not be charged again."));
     static const texts::catalogue all;
     notification.values["why"] = all.text(locale_of_user(tx, subscription.user_id).language,
         cancellation_explanation(subscription.reason.value()));
     if (has_access)
         notification.times = {{"ends", *subscription.paid_until}};
-    outbox::add(tx, service, notification, because);
+    outbox::add(tx, service, notification, cause);
 }
 
 std::string_view cancellation_explanation(cancel_reason why)
@@ -125,21 +125,21 @@ std::string_view cancellation_explanation(cancel_reason why)
     switch (why) {
     case cancel_reason::buyer:
     case cancel_reason::erasure:
-        return say("You cancelled automatic renewal.");
+        return msg("You cancelled automatic renewal.");
     case cancel_reason::seller:
-        return say("The seller cancelled automatic renewal.");
+        return msg("The seller cancelled automatic renewal.");
     case cancel_reason::refund:
-        return say("A payment was refunded.");
+        return msg("A payment was refunded.");
     case cancel_reason::dispute:
-        return say("A payment was disputed.");
+        return msg("A payment was disputed.");
     case cancel_reason::goods_ended:
-        return say("The seller no longer offers this product.");
+        return msg("The seller no longer offers this product.");
     case cancel_reason::replaced:
-        return say("Another purchase has replaced this subscription.");
+        return msg("Another purchase has replaced this subscription.");
     case cancel_reason::payment_failed:
-        return say("We did not receive the payment in time.");
+        return msg("We did not receive the payment in time.");
     case cancel_reason::method_revoked:
-        return say("Your saved payment method is no longer available.");
+        return msg("Your saved payment method is no longer available.");
     }
     throw std::logic_error("billing: unknown reason for a cancellation");
 }

@@ -18,7 +18,7 @@ void notify_upcoming_renewal(db::transaction& tx, const subscription& subscripti
 // `subscription` is past due.
 void notify_renewal_failed(db::transaction& tx, const subscription& subscription, bool will_retry);
 void notify_subscription_cancelled(
-    db::transaction& tx, const subscription& subscription, const events::cause& because);
+    db::transaction& tx, const subscription& subscription, const events::cause& cause);
 
 // A translatable sentence for the buyer.
 std::string_view cancellation_explanation(cancel_reason why);

@@ -102,10 +102,10 @@ std::vector<subscription> read_subscriptions(const pqxx::result& rows)
 {
     std::vector<subscription> out;
     for (const auto& row : rows) {
-        auto& one = out.emplace_back(db::read<subscription>(row));
-        one.amount = read_money(row, "amount", "currency").value();
-        one.reason = db::get_optional<cancel_reason>(row, "cancel_reason");
-        one.hold = db::get_optional<hold_reason>(row, "hold_reason");
+        auto& item = out.emplace_back(db::read<subscription>(row));
+        item.amount = read_money(row, "amount", "currency").value();
+        item.reason = db::get_optional<cancel_reason>(row, "cancel_reason");
+        item.hold = db::get_optional<hold_reason>(row, "hold_reason");
     }
     return out;
 }
@@ -138,7 +138,7 @@ std::vector<std::string> list_renewing_providers(db::transaction& tx, const base
 }
 
 std::optional<subscription> record_paid_period(
-    db::transaction& tx, const base::uuid& order_id, const events::cause& because)
+    db::transaction& tx, const base::uuid& order_id, const events::cause& cause)
 {
     const auto row = tx.exec(select_paid_period, order_id)[0];
     const auto id = db::get<base::uuid>(row, "subscription_id");
@@ -161,45 +161,45 @@ std::optional<subscription> record_paid_period(
                 tx, db::get<base::uuid>(tx.exec(select_method_payment, id)[0], "payment_id"));
         tx.exec(update_period, id, db::get<int>(row, "period"), method, ends_at, renews_at);
     }
-    set_extended_access(tx, id, ends_at + std::chrono::days(grace_days), because);
+    set_extended_access(tx, id, ends_at + std::chrono::days(grace_days), cause);
     if (method)
         keep_saved_method(tx, *method);
     return find_subscription(tx, id);
 }
 
 bool cancel_subscription(
-    db::transaction& tx, const base::uuid& subscription_id, cancel_reason why, const events::cause& because)
+    db::transaction& tx, const base::uuid& subscription_id, cancel_reason why, const events::cause& cause)
 {
     if (load_subscription_for_update(tx, subscription_id).is_cancelled())
         return false;
     const auto cancelled = tx.exec(update_cancelled, subscription_id, why);
     schedule_method_release(tx, db::get<base::uuid>(cancelled[0], "payment_id"));
-    set_extended_access(tx, subscription_id, std::nullopt, because);
+    set_extended_access(tx, subscription_id, std::nullopt, cause);
     // An expired order still accepts late money, such as a transfer that the buyer sent on the last day of grace.
     const bool accepts_money =
         why == cancel_reason::payment_failed || db::get<bool>(cancelled[0], "has_lost_payment");
     close_unpaid_period(
-        tx, subscription_id, accepts_money ? order_trigger::timed_out : order_trigger::cancelled, because);
+        tx, subscription_id, accepts_money ? order_trigger::timed_out : order_trigger::cancelled, cause);
     tx.exec(update_others_due, subscription_id);
     if (why != cancel_reason::erasure)
-        notify_subscription_cancelled(tx, find_subscription(tx, subscription_id).value(), because);
+        notify_subscription_cancelled(tx, find_subscription(tx, subscription_id).value(), cause);
     return true;
 }
 
 void close_unpaid_period(
-    db::transaction& tx, const base::uuid& subscription_id, order_trigger how, const events::cause& because)
+    db::transaction& tx, const base::uuid& subscription_id, order_trigger trigger, const events::cause& cause)
 {
-    const auto [from, to] = transition_for(how);
+    const auto [from, to] = transition_for(trigger);
     for (const auto& order_id : read_order_ids(tx.exec(update_unpaid_period, subscription_id, from, to)))
-        settle_order(tx, order_id, because);
+        settle_order(tx, order_id, cause);
 }
 
 void cancel_subscription_of(
-    db::transaction& tx, const order& order, cancel_reason why, const events::cause& because)
+    db::transaction& tx, const order& order, cancel_reason why, const events::cause& cause)
 {
     // The first order of a deleted buyer, and with it the subscription, is purged before the later ones.
     if (order.subscription_id && find_subscription(tx, *order.subscription_id))
-        cancel_subscription(tx, *order.subscription_id, why, because);
+        cancel_subscription(tx, *order.subscription_id, why, cause);
 }
 
 void cancel_subscription_as_seller(
@@ -214,13 +214,13 @@ void cancel_subscription_as_seller(
 }
 
 void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
-    std::optional<base::time_point> until, const events::cause& because)
+    std::optional<base::time_point> until, const events::cause& cause)
 {
-    std::vector<events::envelope> news;
+    std::vector<events::envelope> envelopes;
     for (const auto& r : tx.exec(update_extension, subscription_id, until))
-        news.push_back(entitlement_changed_event(
-            db::get<base::uuid>(r, "user_id"), db::get<std::int64_t>(r, "course_id"), because));
-    outbox::add_envelopes(tx, news);
+        envelopes.push_back(entitlement_changed_event(
+            db::get<base::uuid>(r, "user_id"), db::get<std::int64_t>(r, "course_id"), cause));
+    outbox::add_envelopes(tx, envelopes);
 }
 
 std::vector<subscription> search_subscriptions(db::transaction& tx, const subscription_search& search)

@@ -73,26 +73,26 @@ std::vector<std::string> list_renewing_providers(db::transaction& tx, const base
 // has saved a method; a later one advances its subscription, which adopts a newly saved method. Returns the
 // subscription, unless there is none or it is cancelled.
 std::optional<subscription> record_paid_period(
-    db::transaction& tx, const base::uuid& order_id, const events::cause& because);
+    db::transaction& tx, const base::uuid& order_id, const events::cause& cause);
 
 // Ends the renewal and any grace period, and has the saved method revoked at the provider. Access lasts to the end of
 // the paid period. Money that still arrives for the next period is refunded. False: it was cancelled before.
 bool cancel_subscription(db::transaction& tx, const base::uuid& subscription_id, cancel_reason why,
-    const events::cause& because = {});
+    const events::cause& cause = {});
 // The same for the order's subscription, if it has one.
 void cancel_subscription_of(
-    db::transaction& tx, const order& order, cancel_reason why, const events::cause& because = {});
+    db::transaction& tx, const order& order, cancel_reason why, const events::cause& cause = {});
 // The same with an entry in the audit log.
 void cancel_subscription_as_seller(
     db::transaction& tx, const site::actor& by, const base::uuid& subscription_id);
 
 // Closes the order of the next period, if there is one, and refunds a partial payment.
-void close_unpaid_period(db::transaction& tx, const base::uuid& subscription_id, order_trigger how,
-    const events::cause& because = {});
+void close_unpaid_period(db::transaction& tx, const base::uuid& subscription_id, order_trigger trigger,
+    const events::cause& cause = {});
 
 // Lets the subscription's access last until `until`; nothing: until its paid period ends.
 void set_extended_access(db::transaction& tx, const base::uuid& subscription_id,
-    std::optional<base::time_point> until, const events::cause& because = {});
+    std::optional<base::time_point> until, const events::cause& cause = {});
 
 // ---- The seller's view ----
 

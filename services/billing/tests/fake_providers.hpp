@@ -41,17 +41,17 @@ public:
     // Simulates the buyer's payment.
     void simulate_payment(const std::string& id)
     {
-        if (const auto at = payments.find(id); at != payments.end()) {
-            at->second["status"] = "succeeded";
-            at->second["income_amount"] = {{"value", "1450.00"}, {"currency", "RUB"}};
+        if (const auto found = payments.find(id); found != payments.end()) {
+            found->second["status"] = "succeeded";
+            found->second["income_amount"] = {{"value", "1450.00"}, {"currency", "RUB"}};
         }
         else
             invoices.at(id)["status"] = "paid";
     }
     const nlohmann::json& find_object(const std::string& id) const
     {
-        const auto at = payments.find(id);
-        return at == payments.end() ? invoices.at(id) : at->second;
+        const auto found = payments.find(id);
+        return found == payments.end() ? invoices.at(id) : found->second;
     }
 
     // A provider's webhook, signed if the provider signs them.
@@ -115,27 +115,27 @@ private:
             --silent_calls;
             co_return http::response::json(500, {{"type", "error"}, {"code", "internal_server_error"}});
         }
-        const bool is_wrong = body.value("type", "") == "error";
-        co_return http::response::json(is_wrong ? body.value("status", 400) : 200, body);
+        const bool is_error = body.value("type", "") == "error";
+        co_return http::response::json(is_error ? body.value("status", 400) : 200, body);
     }
 
     // Runs `work` once per Idempotence-Key.
     json run_idempotent(http::request& request, const std::function<json(const json&)>& work)
     {
         const auto key = request.headers.get("Idempotence-Key").value_or("");
-        const auto known = calls_.find(key);
-        if (known == calls_.end())
+        const auto existing = calls_.find(key);
+        if (existing == calls_.end())
             return calls_.emplace(key, std::pair(request.body, work(json::parse(request.body))))
                 .first->second.second;
-        if (known->second.first != request.body)
+        if (existing->second.first != request.body)
             return {{"type", "error"}, {"code", "invalid_request"}, {"parameter", "Idempotence-Key"}};
-        return known->second.second;
+        return existing->second.second;
     }
 
     json get_shop_info(http::request& request)
     {
-        const auto right = "Basic " + base::to_base64("100500:live_key");
-        if (request.headers.get("Authorization") != right)
+        const auto expected = "Basic " + base::to_base64("100500:live_key");
+        if (request.headers.get("Authorization") != expected)
             return {{"type", "error"}, {"code", "invalid_credentials"}, {"status", 401}};
         return shop;
     }
@@ -152,16 +152,16 @@ private:
     }
     json get_payment(http::request& request)
     {
-        const auto at = payments.find(request.path_parameters.at("id"));
-        return at == payments.end() ? json{{"type", "error"}, {"code", "not_found"}, {"status", 404}}
-                                    : at->second;
+        const auto found = payments.find(request.path_parameters.at("id"));
+        return found == payments.end() ? json{{"type", "error"}, {"code", "not_found"}, {"status", 404}}
+                                       : found->second;
     }
     json filtered_list(const std::map<std::string, json>& all, const http::request& request, const char* by)
     {
         json out{{"type", "list"}, {"items", json::array()}};
-        for (const auto& [id, one] : all)
-            if (request.query.get(by).value_or(one.value(by, "")) == one.value(by, ""))
-                out["items"].push_back(one);
+        for (const auto& [id, object] : all)
+            if (request.query.get(by).value_or(object.value(by, "")) == object.value(by, ""))
+                out["items"].push_back(object);
         return out;
     }
     json list_payments(http::request& request) { return filtered_list(payments, request, "status"); }
@@ -177,8 +177,8 @@ private:
                 return std::stod(j.at("amount").at("value").get<std::string>());
             };
             auto left = roubles(paid);
-            for (const auto& [known_id, known] : refunds)
-                left -= known.at("payment_id") == payload.at("payment_id") ? roubles(known) : 0;
+            for (const auto& [known_id, existing] : refunds)
+                left -= existing.at("payment_id") == payload.at("payment_id") ? roubles(existing) : 0;
             if (roubles(payload) > left)
                 return {{"type", "error"}, {"code", "invalid_request"}};
             const auto id = base::to_string(base::new_uuid());
@@ -207,9 +207,9 @@ private:
                 {"bot_invoice_url", "https://t.me/CryptoBot?start=" + id}};
         }
         else if (method == "getInvoices") {
-            for (const auto& [id, one] : invoices)
+            for (const auto& [id, object] : invoices)
                 if (payload.value("invoice_ids", id) == id)
-                    out["result"]["items"].push_back(one);
+                    out["result"]["items"].push_back(object);
         }
         else if (method == "transfer") {
             transfers.push_back(payload);
@@ -217,9 +217,9 @@ private:
             out["result"]["transfer_id"] = transfers.size();
         }
         else if (method == "getTransfers") {
-            for (const auto& one : transfers)
-                if (one.at("spend_id") == payload.at("spend_id"))
-                    out["result"]["items"].push_back(one);
+            for (const auto& object : transfers)
+                if (object.at("spend_id") == payload.at("spend_id"))
+                    out["result"]["items"].push_back(object);
         }
         return out;
     }

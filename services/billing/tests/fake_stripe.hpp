@@ -98,8 +98,8 @@ private:
                 call->second = nullptr;
             }
         }
-        const auto& kept = call->second;
-        return http::response::json(kept.is_null() ? 500 : kept.contains("error") ? 400 : 200, kept);
+        const auto& stored = call->second;
+        return http::response::json(stored.is_null() ? 500 : stored.contains("error") ? 400 : 200, stored);
     }
 
     json list_objects(const http::request& request) const
@@ -111,9 +111,9 @@ private:
                           : request.path == "/disputes" ? "dispute"
                                                         : "checkout.session";
         const auto intent = request.query.get("payment_intent");
-        for (const auto& [id, one] : objects)
-            if (one.at("object") == kind && (!intent || one.value("payment_intent", "") == *intent))
-                out["data"].push_back(one);
+        for (const auto& [id, object] : objects)
+            if (object.at("object") == kind && (!intent || object.value("payment_intent", "") == *intent))
+                out["data"].push_back(object);
         return out;
     }
 
@@ -132,16 +132,16 @@ private:
         const auto intent = form.get("payment_intent").value();
         const auto cents = std::stoll(form.get("amount").value());
         auto left = objects.at(intent.substr(3)).at("amount_total").get<std::int64_t>();
-        for (const auto& [id, one] : objects)
-            if (one.at("object") == "refund" && one.at("payment_intent") == intent)
-                left -= one.at("amount").get<std::int64_t>();
+        for (const auto& [id, object] : objects)
+            if (object.at("object") == "refund" && object.at("payment_intent") == intent)
+                left -= object.at("amount").get<std::int64_t>();
         json refusal;
         refusal["error"]["code"] = left == 0 ? "charge_already_refunded" : "amount_too_large";
         if (cents > left)
             return refusal;
-        auto& made = objects.at(add_refund_or_dispute("refund", intent, cents, "succeeded"));
-        made["metadata"]["refund"] = form.get("metadata[refund]").value();
-        return made;
+        auto& created = objects.at(add_refund_or_dispute("refund", intent, cents, "succeeded"));
+        created["metadata"]["refund"] = form.get("metadata[refund]").value();
+        return created;
     }
 
     boost::asio::io_context& loop_;

@@ -11,11 +11,11 @@ TEST_CASE("a seller's text has lists, bold and links, and nothing that runs or l
     CHECK(markdown_to_html("# Aim\n- **one** [two](https://a.test)", 2) ==
           "<h2>Aim</h2>\n<ul>\n<li><strong>one</strong> <a href=\"https://a.test\">two</a></li>\n</ul>\n");
     CHECK(markdown_to_html("the <b> tag", 2) == "<p>the &lt;b&gt; tag</p>\n");
-    for (const auto* entered : {"<script>alert(1)</script>", "[x](javascript:alert(1))",
+    for (const auto* markdown : {"<script>alert(1)</script>", "[x](javascript:alert(1))",
              "[x](JaVa&#83;cript:1)", "<data:text/html,x>", "![x](https://a.test/x.png)",
              "[![x](y)](/logout)", "a <img src=x onerror=y>", "[x](//a.test)", "<div data-from=\"/x\">"})
     {
-        const auto html = markdown_to_html(entered, 2);
+        const auto html = markdown_to_html(markdown, 2);
         INFO(html);
         CHECK(html.starts_with("<p>"));
         CHECK(html.find('<', 1) == html.rfind("</p>"));
@@ -42,8 +42,8 @@ TEST_CASE("a text that is slow to render is rejected, and one with many links is
         try {
             validate_markdown(text, "offer", 40'000);
         }
-        catch (const coursegate::site::request_error& no) {
-            return no.field();
+        catch (const coursegate::site::request_error& error) {
+            return error.field();
         }
         return std::string();
     };

@@ -12,8 +12,8 @@ using namespace coursegate::billing;
 
 TEST_CASE("a plain decimal is read, and never rounded")
 {
-    const auto parts = [](std::string_view text, currency c = currency::rub) {
-        const auto m = parse_money(text, c);
+    const auto parts = [](std::string_view text, currency in_currency = currency::rub) {
+        const auto m = parse_money(text, in_currency);
         return m ? m->parts : -1;
     };
     CHECK(parts("1500") == 150000);
@@ -24,9 +24,9 @@ TEST_CASE("a plain decimal is read, and never rounded")
     CHECK(parts("250", currency::stars) == 250);
     CHECK(parts("250.5", currency::stars) == -1);
     CHECK(parts("2.6", currency::usdt) == 2'600'000);
-    for (const auto* wrong :
+    for (const auto* invalid :
         {"", " ", "-5", "+5", "5e3", ".5", "1.2.3", "1,500", "1 500", "5 ₽", "99999999999999999999"})
-        CHECK(parts(wrong) == -1);
+        CHECK(parts(invalid) == -1);
 }
 
 TEST_CASE("an amount in a form is parsed in the common notations")
@@ -34,9 +34,9 @@ TEST_CASE("an amount in a form is parsed in the common notations")
     const auto parts = [](std::string_view text, currency c = currency::rub) {
         return site::parse_money_input(text, c, "amount").amount.parts;
     };
-    for (const auto* same : {"1990", "1,990", "1.990", "1 990", "1\u202f990 ₽", "1 990 руб.", "1990р",
+    for (const auto* variant : {"1990", "1,990", "1.990", "1 990", "1\u202f990 ₽", "1 990 руб.", "1990р",
              "1'990", "1,990.00", "1.990,00", "１９９０", "RUB 1990"})
-        CHECK(parts(same) == 199000);
+        CHECK(parts(variant) == 199000);
     CHECK(parts("1 500,5") == 150050);
     CHECK(parts("1,50") == 150);
     CHECK(parts("1,234,567.89") == 123456789);
@@ -52,8 +52,8 @@ TEST_CASE("an amount in a form is parsed in the common notations")
 
 TEST_CASE("a pasted promo code is normalized")
 {
-    for (const auto* same : {"spring-20", "SPRING–20", "«Spring‑20».", " spring - 20 ", "ＳＰＲＩＮＧ-20"})
-        CHECK(normalize_promo_code(same) == "SPRING-20");
+    for (const auto* variant : {"spring-20", "SPRING–20", "«Spring‑20».", " spring - 20 ", "ＳＰＲＩＮＧ-20"})
+        CHECK(normalize_promo_code(variant) == "SPRING-20");
 }
 
 TEST_CASE("an amount is formatted for providers and for people")
@@ -71,13 +71,13 @@ TEST_CASE("each ledger transaction sums to zero")
 {
     const auto id = base::new_uuid();
     const money m{4200, currency::rub};
-    for (const auto& b : {payment_entries(id, m), fee_entries(id, m), revenue_entries(id, m),
+    for (const auto& transaction : {payment_entries(id, m), fee_entries(id, m), revenue_entries(id, m),
              refund_owed_entries(id, m), refund_sent_entries(id, m), chargeback_entries(id, m)})
     {
         std::int64_t sum = 0;
-        for (const auto& e : b.entries)
+        for (const auto& e : transaction.entries)
             sum += e.parts;
-        CHECK(b.entries.size() == 2);
+        CHECK(transaction.entries.size() == 2);
         CHECK(sum == 0);
     }
 }

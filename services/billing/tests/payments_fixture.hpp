@@ -54,7 +54,7 @@ public:
             "', 5);"
             "insert into billing.prices (product_id, currency, amount) values ('" +
             product_text + "', 'RUB', 150000), ('" + product_text + "', 'USDT', 20000000)");
-        clara.who = "user/" + base::to_string(base::new_uuid());
+        clara.principal = "user/" + base::to_string(base::new_uuid());
         testkit::run(loop, [this]() -> async::task<void> {
             co_await pool.start();
             co_await server.start();
@@ -156,12 +156,12 @@ public:
     // The hourly reconciliation, and the payments that it has read again.
     void reconcile_payments()
     {
-        const auto began = query_value("select now()::text");
+        const auto started_at = query_value("select now()::text");
         transact([&](db::transaction& tx) { request_reconciliation(tx, clara, seller); });
         run_worker_until([&] {
             return query_value(
                        "select count(*) from billing.provider_accounts where reconciled_until is null or reconciled_until < '" +
-                       began + "'") == "0" &&
+                       started_at + "'") == "0" &&
                    query_value("select count(*) from billing.payments where next_check_at is not null") ==
                        "0";
         });
@@ -171,17 +171,16 @@ public:
             "0");
     }
     // With its loops running.
-    void run_worker_until(const std::function<bool()>& done)
+    void run_worker_until(const std::function<bool()>& is_done)
     {
         testkit::run(
             loop,
             [&]() -> async::task<void> {
-                payment_worker at_work{
-                    loop.get_executor(), pool, keys, make_providers(), "https://site.test"};
-                co_await at_work.start();
-                const bool in_time = co_await testkit::eventually_async(60s, done);
-                co_await at_work.stop();
-                CHECK(in_time);
+                payment_worker worker{loop.get_executor(), pool, keys, make_providers(), "https://site.test"};
+                co_await worker.start();
+                const bool is_finished = co_await testkit::eventually_async(60s, is_done);
+                co_await worker.stop();
+                CHECK(is_finished);
             },
             120s);
     }

@@ -38,18 +38,18 @@ struct hall_with_aliases : shop_fixture
         }
     }
 
-    void set_seats(int n)
+    void set_seats(int count)
     {
-        sql(fmt::format("update billing.products set capacity = {} where title = 'seat'", n));
+        sql(fmt::format("update billing.products set capacity = {} where title = 'seat'", count));
     }
     void give_eve_many_mailboxes() { sql("update accounts.users set email = replace(email, '+', '')"); }
 
     bool orders(const base::uuid& who, int seats, const std::string& network = "school")
     {
-        auto w = make_order_input(who, "seat");
-        w.quantity = seats;
-        w.network = network;
-        return !try_place_order(w).refusal;
+        auto input = make_order_input(who, "seat");
+        input.quantity = seats;
+        input.network = network;
+        return !try_place_order(input).refusal;
     }
     bool joins(const base::uuid& who, int seats, const std::string& network = "school")
     {
@@ -62,13 +62,13 @@ struct hall_with_aliases : shop_fixture
             return false;
         }
     }
-    void pass_minutes(int n)
+    void pass_minutes(int minutes)
     {
         sql(fmt::format(
             "update billing.orders set created_at = created_at - interval '{0} min',"
             " expires_at = expires_at - interval '{0} min';"
             "update billing.waitlist_entries set offered_until = offered_until - interval '{0} min'",
-            n));
+            minutes));
         transact([](db::transaction& tx) { return expire_orders(tx, 100); });
         while (transact(process_waitlists)) {
         }
@@ -111,11 +111,12 @@ TEST_CASE_METHOD(hall_with_aliases, "a mailbox gets one free seat, and a class g
     sql("update billing.prices set amount = 0");
     std::vector<std::future<bool>> racing;
     for (std::size_t i = 0; i < 4; ++i)
-        racing.push_back(std::async(std::launch::async, [w = make_order_input(eve[i], "seat"),
-                                                            to = settings_as("billing")] {
-            return db::session(to).transact([&](db::transaction& tx) { return !place_order(tx, w).refusal; });
-        }));
-    CHECK(std::ranges::count_if(racing, [](auto& one) { return one.get(); }) == 1);
+        racing.push_back(std::async(
+            std::launch::async, [input = make_order_input(eve[i], "seat"), to = settings_as("billing")] {
+                return db::session(to).transact(
+                    [&](db::transaction& tx) { return !place_order(tx, input).refusal; });
+            }));
+    CHECK(std::ranges::count_if(racing, [](auto& result) { return result.get(); }) == 1);
     sql("update accounts.users set email = 'moved@example.org' where id in (select user_id from billing.orders)");
     CHECK(count_aliases([&](auto who) { return orders(who, 1); }) == 0);
     give_eve_many_mailboxes();
@@ -173,12 +174,12 @@ TEST_CASE_METHOD(hall_with_aliases, "offers of an hour hold half of the seats at
 TEST_CASE("an offer pauses at night, and ends by the start of its event", "[aliases]")
 {
     testkit::database database;
-    const auto deadline = [&](const char* made, const char* starts = "12-31 00:00",
+    const auto deadline = [&](const char* created_at, const char* starts_at = "12-31 00:00",
                               const char* zone = "Europe/Berlin") {
         return database.query_value(
             fmt::format("select to_char(billing.offer_deadline('2027-{} Europe/Berlin', '1 hour', '{}',"
                         " '2027-{} Europe/Berlin') at time zone 'Europe/Berlin', 'MM-DD HH24:MI')",
-                made, zone, starts));
+                created_at, zone, starts_at));
     };
     CHECK(deadline("01-10 08:00") == "01-10 09:00");
     CHECK(deadline("01-10 21:00") == "01-10 22:00");

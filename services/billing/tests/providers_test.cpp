@@ -15,15 +15,18 @@ TEST_CASE("Crypto Pay's signature is verified against the raw body")
 {
     boost::asio::io_context loop;
     http::client web(loop.get_executor());
-    const crypto_pay there(web, "http://127.0.0.1");
-    provider_account a;
-    a.secret = base::secret("42:QWERTY");
+    const crypto_pay provider(web, "http://127.0.0.1");
+    provider_account account;
+    account.secret = base::secret("42:QWERTY");
     const std::string body =
         R"({"update_id":1,"update_type":"invoice_paid","request_date":"2026-01-01T00:00:00.000Z","payload":{"invoice_id":7,"status":"paid"}})";
-    http::headers h;
-    const auto received = [&](const std::string& text) { return there.parse_webhook(a, {h, text, ""}); };
+    http::headers headers;
+    const auto received = [&](const std::string& text) {
+        return provider.parse_webhook(account, {headers, text, ""});
+    };
     CHECK_FALSE(received(body)); // not signed
-    h.set("crypto-pay-api-signature", "0572d420109ee169481976fca18c6abdc29a877d117d9ab0c688ef96afc07827");
+    headers.set(
+        "crypto-pay-api-signature", "0572d420109ee169481976fca18c6abdc29a877d117d9ab0c688ef96afc07827");
     REQUIRE(received(body));
     CHECK(received(body)->provider_object_id == "7");
     CHECK_FALSE(received(body + " "));
@@ -33,21 +36,21 @@ TEST_CASE("Crypto Pay's signature is verified against the raw body")
 TEST_CASE("Stripe's signature covers the timestamp and the body, and is valid for five minutes")
 {
     const std::string body = R"({"id":"evt_1","object":"event","type":"checkout.session.completed"})";
-    const std::string right =
+    const std::string valid_signature =
         "670e223f19f12fb09ef0441261722546140dc296175e11939853a461c6642659"; // by npm's stripe
     const auto holds = [&](const std::string& header, const std::string& text, int age = 0,
                            const char* secret = "whsec_test") {
         return is_signed_by_stripe(
             header, text, base::secret(secret), base::time_point(std::chrono::seconds(1'700'000'000 + age)));
     };
-    const auto header = "t=1700000000,v1=" + right;
+    const auto header = "t=1700000000,v1=" + valid_signature;
     CHECK(holds(header, body, 300));
-    CHECK(holds("t=1700000000,v1=00,v1=" + right + ",v0=00", body));
+    CHECK(holds("t=1700000000,v1=00,v1=" + valid_signature + ",v0=00", body));
     CHECK_FALSE(holds(header, body, 301));
     CHECK_FALSE(holds(header, body + " "));
     CHECK_FALSE(holds(header, body, 0, "whsec_other"));
-    for (const auto& other :
-        {"t=1700000001,v1=" + right, "t=1700000000,v0=" + right, "v1=" + right, std::string(",")})
+    for (const auto& other : {"t=1700000001,v1=" + valid_signature, "t=1700000000,v0=" + valid_signature,
+             "v1=" + valid_signature, std::string(",")})
         CHECK_FALSE(holds(other, body));
     // Anybody can sign with no secret.
     CHECK_FALSE(

@@ -32,7 +32,7 @@ public:
     explicit random_shop(std::uint64_t seed) : random_(seed)
     {
         for (int i = 0; i < 6; ++i)
-            buyers_.push_back(s_.add_buyer());
+            buyers_.push_back(shop_.add_buyer());
     }
 
     void run_random_action()
@@ -72,8 +72,9 @@ public:
 
     void check_invariants()
     {
-        s_.transact(check_ledger_balances);
-        CHECK(s_.query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
+        shop_.transact(check_ledger_balances);
+        CHECK(
+            shop_.query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
         // By what the test itself has paid in and got back.
         CHECK(query_number("select sum(amount) from billing.ledger where account = 'provider'") ==
               arrived_ - returned_ - lost_);
@@ -92,13 +93,13 @@ public:
             " join billing.product_contents c using (product_id) join learning.v_structure s on s.course_id = c.course_id"
             " and coalesce(c.module_id = s.module_id, true) and coalesce(c.lesson_id = s.lesson_id, true)"
             " where o.state = 'paid'";
-        const std::string given =
+        const std::string granted_lessons =
             "select e.order_id, e.user_id, s.lesson_id, e.until from billing.entitlements e join learning.v_structure s"
             " on s.course_id = e.course_id and coalesce(e.lesson_id = s.lesson_id, true)";
         const std::string current = ") x where ends_at is null or ends_at > now()";
-        CHECK(has_no_rows("select from (" + due + " except " + given + current));
+        CHECK(has_no_rows("select from (" + due + " except " + granted_lessons + current));
         CHECK(has_no_rows("select from (select order_id, user_id, lesson_id, until as ends_at from (" +
-                          given + ") g except " + due + current));
+                          granted_lessons + ") g except " + due + current));
         // Nobody paid for the same time twice.
         CHECK(has_no_rows(
             "select from billing.orders a join billing.orders b on a.user_id = b.user_id and a.contents = b.contents"
@@ -110,7 +111,7 @@ public:
     // Two pricing plans share the course's seats. Another daemon sells seats and boxes, which share a hall.
     void set_up_limited_seats()
     {
-        s_.sql(R"(
+        shop_.sql(R"(
             create table hall as select gen_random_uuid() as item_id, title, 5 as max_count from unnest('{seat,box,hall}'::text[]) title;
             create or replace view billing.v_goods as select 'hall'::text as slice, item_id, 5::bigint as course_id, title,
               '/hall'::text as path from hall where title <> 'hall';
@@ -118,7 +119,7 @@ public:
               from hall i join hall s on s.title in (i.title, 'hall') where i.title <> 'hall';
             create table taken_before (stock_id uuid, taken int))");
         for (const std::string kind : {"seat", "box"}) {
-            s_.add_product(kind, "'forever', null", 2000,
+            shop_.add_product(kind, "'forever', null", 2000,
                 "5, null, null, (select item_id from hall where title = '" + kind + "')");
             products_.insert(products_.end(), 2, kind);
         }
@@ -127,28 +128,28 @@ public:
     // A new buyer orders, and four things happen, to this order or to others.
     void run_random_order_history()
     {
-        buyers_[random_below(buyers_.size())] = s_.add_buyer();
+        buyers_[random_below(buyers_.size())] = shop_.add_buyer();
         if (orders_.size() > 8)
             orders_.erase(orders_.begin(), orders_.end() - 8);
         for (int step = 0; step < 5; ++step) {
-            const auto what = step == 0 ? 0 : random_below(16);
-            if (what < 3)
+            const auto action = step == 0 ? 0 : random_below(16);
+            if (action < 3)
                 place_random_order();
-            else if (what == 3)
+            else if (action == 3)
                 randomize_seat_limits();
-            else if (what == 4)
+            else if (action == 4)
                 delete_or_merge_random_buyer();
-            else if (what == 5) {
-                s_.sql(
+            else if (action == 5) {
+                shop_.sql(
                     "update billing.orders set returned = returned + 1 where state = 'paid' and returned < quantity - 1");
-                s_.transact([](db::transaction& tx) { release_expired_seats(tx, 1000); });
+                shop_.transact([](db::transaction& tx) { release_expired_seats(tx, 1000); });
             }
             else
                 run_random_action();
-            if (what != 3)
+            if (action != 3)
                 CHECK(has_no_rows("select from billing.stock_levels l join taken_before b using (stock_id)"
                                   " where l.taken > greatest(l.max_count, b.taken)"));
-            s_.sql(
+            shop_.sql(
                 "delete from taken_before; insert into taken_before select stock_id, taken from billing.stock_levels");
         }
         check_seat_counts();
@@ -160,8 +161,9 @@ private:
     // By the orders' own rows, without billing's functions.
     void check_seat_counts()
     {
-        s_.transact(check_ledger_balances);
-        CHECK(s_.query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
+        shop_.transact(check_ledger_balances);
+        CHECK(
+            shop_.query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
         CHECK(has_no_rows(R"(
             with live as (select * from billing.orders where state in ('open', 'paid') and not has_released_seat)
             select from billing.v_stocks s where taken is distinct from coalesce(
@@ -174,27 +176,29 @@ private:
 
     void randomize_seat_limits()
     {
-        const auto some = [&](const std::string& value) { return random_below(4) == 0 ? "null" : value; };
-        s_.sql("update hall set max_count = " + some(std::to_string(random_below(12))) + " where title = '" +
-               (random_below(2) == 0 ? "hall" : "seat") +
-               "'; update billing.products set capacity = " + some(std::to_string(random_below(8))) +
-               " where title in ('course', 'week');"
-               " update billing.products set shares_capacity_with = " +
-               some("'" + s_.uuid_text(s_.products.at("course")) + "'") +
-               " where title in ('month', 'module')");
+        const auto maybe_null = [&](const std::string& value) {
+            return random_below(4) == 0 ? "null" : value;
+        };
+        shop_.sql("update hall set max_count = " + maybe_null(std::to_string(random_below(12))) +
+                  " where title = '" + (random_below(2) == 0 ? "hall" : "seat") +
+                  "'; update billing.products set capacity = " + maybe_null(std::to_string(random_below(8))) +
+                  " where title in ('course', 'week');"
+                  " update billing.products set shares_capacity_with = " +
+                  maybe_null("'" + shop_.uuid_text(shop_.products.at("course")) + "'") +
+                  " where title in ('month', 'module')");
     }
 
     // The account is deleted, or merged into another.
     void delete_or_merge_random_buyer()
     {
-        const auto gone = std::exchange(buyers_[random_below(buyers_.size())], s_.add_buyer());
+        const auto gone = std::exchange(buyers_[random_below(buyers_.size())], shop_.add_buyer());
         if (random_below(2) == 0)
-            s_.transact([&](db::transaction& tx) { anonymize_buyer(tx, gone); });
+            shop_.transact([&](db::transaction& tx) { anonymize_buyer(tx, gone); });
         else
-            s_.transact([&](db::transaction& tx) { reassign_orders(tx, gone, pick_random(buyers_)); });
+            shop_.transact([&](db::transaction& tx) { reassign_orders(tx, gone, pick_random(buyers_)); });
     }
 
-    std::size_t random_below(std::size_t n) { return random_() % n; }
+    std::size_t random_below(std::size_t limit) { return random_() % limit; }
     template <class T>
     const T& pick_random(const std::vector<T>& all)
     {
@@ -202,7 +206,7 @@ private:
     }
     std::int64_t query_number(const std::string& query)
     {
-        const auto found = s_.query_value(query);
+        const auto found = shop_.query_value(query);
         return found == "(none)" ? 0 : std::stoll(found);
     }
     bool has_no_rows(const std::string& query)
@@ -214,7 +218,7 @@ private:
     void ignore_rejection(F body)
     {
         try {
-            s_.transact(body);
+            shop_.transact(body);
         }
         catch (const site::request_error&) {
         }
@@ -223,10 +227,10 @@ private:
     void place_random_order()
     {
         const auto& product = pick_random(products_);
-        auto w = s_.make_order_input(pick_random(buyers_), product, pick_random(codes_));
+        auto input = shop_.make_order_input(pick_random(buyers_), product, pick_random(codes_));
         if (product == "seat")
-            w.quantity = static_cast<int>(1 + random_below(3));
-        const auto out = s_.try_place_order(w);
+            input.quantity = static_cast<int>(1 + random_below(3));
+        const auto out = shop_.try_place_order(input);
         if (!out.refusal)
             orders_.push_back(out.order);
         sold_out += out.refusal == order_error::sold_out;
@@ -236,17 +240,17 @@ private:
     {
         if (orders_.empty())
             return;
-        const auto& o = pick_random(orders_);
-        const auto total = o.total.parts;
+        const auto& order = pick_random(orders_);
+        const auto total = order.total.parts;
         const std::vector<std::int64_t> amounts{total, total, total, total / 3, total + 1, 1};
         const auto parts = pick_random(amounts);
         if (parts == 0)
             return;
         const auto object = std::to_string(++objects_);
-        s_.credit_test_payment(o.order_id, parts, object);
+        shop_.credit_test_payment(order.order_id, parts, object);
         arrived_ += parts;
         if (random_below(2) == 0)
-            s_.credit_test_payment(o.order_id, parts, object);
+            shop_.credit_test_payment(order.order_id, parts, object);
     }
 
     void cancel_random_order()
@@ -260,35 +264,37 @@ private:
     {
         if (orders_.empty())
             return;
-        const auto& o = pick_random(orders_);
-        const refund_decision d{o.order_id,
-            {o.total.parts / static_cast<std::int64_t>(1 + random_below(2)), currency::rub},
+        const auto& order = pick_random(orders_);
+        const refund_decision decision{order.order_id,
+            {order.total.parts / static_cast<std::int64_t>(1 + random_below(2)), currency::rub},
             random_below(2) == 0, "because"};
-        if (s_.current_order_state(o) == order_state::paid)
-            ignore_rejection([&](db::transaction& tx) { issue_refund(tx, staff_actor(), d); });
+        if (shop_.current_order_state(order) == order_state::paid)
+            ignore_rejection([&](db::transaction& tx) { issue_refund(tx, staff_actor(), decision); });
     }
 
     void simulate_refund_responses()
     {
-        s_.transact([&](db::transaction& tx) {
-            for (const auto& r : claim_due_refunds(tx, keys_, 10)) {
-                refund_response a;
-                a.transition = random_below(4) == 0 ? refund_trigger::refused : refund_trigger::returned;
-                record_provider_response(tx, r, a);
-                if (a.transition == refund_trigger::returned)
-                    returned_ += r.request.amount.parts;
+        shop_.transact([&](db::transaction& tx) {
+            for (const auto& refund : claim_due_refunds(tx, keys_, 10)) {
+                refund_response response;
+                response.transition =
+                    random_below(4) == 0 ? refund_trigger::refused : refund_trigger::returned;
+                record_provider_response(tx, refund, response);
+                if (response.transition == refund_trigger::returned)
+                    returned_ += refund.request.amount.parts;
                 else
-                    stuck_.push_back(r.request);
+                    stuck_.push_back(refund.request);
             }
         });
-        for (const auto& r : std::exchange(stuck_, {}))
+        for (const auto& refund : std::exchange(stuck_, {}))
             if (random_below(2) == 0)
-                s_.transact([&](db::transaction& tx) { retry_refund(tx, staff_actor(), r.refund_id); });
+                shop_.transact(
+                    [&](db::transaction& tx) { retry_refund(tx, staff_actor(), refund.refund_id); });
             else {
-                s_.transact([&](db::transaction& tx) {
-                    mark_refunded_manually(tx, staff_actor(), r.refund_id, "by post");
+                shop_.transact([&](db::transaction& tx) {
+                    mark_refunded_manually(tx, staff_actor(), refund.refund_id, "by post");
                 });
-                returned_ += r.amount.parts;
+                returned_ += refund.amount.parts;
             }
     }
 
@@ -296,42 +302,43 @@ private:
     {
         if (orders_.empty())
             return;
-        const auto& o = pick_random(orders_);
+        const auto& order = pick_random(orders_);
         const auto payments =
-            s_.transact([&](db::transaction& tx) { return list_order_payments(tx, o.order_id); });
-        if (payments.empty() || s_.current_order_state(o) != order_state::paid)
+            shop_.transact([&](db::transaction& tx) { return list_order_payments(tx, order.order_id); });
+        if (payments.empty() || shop_.current_order_state(order) != order_state::paid)
             return;
         ignore_rejection([&](db::transaction& tx) {
-            const auto d = open_dispute(tx, staff_actor(), payments[0].payment_id, payments[0].amount, "");
-            const auto how = random_below(2) == 0 ? dispute_outcome::won : dispute_outcome::lost;
-            close_dispute(tx, staff_actor(), d.dispute_id, how);
-            if (how == dispute_outcome::lost)
-                lost_ += d.amount.parts;
+            const auto dispute =
+                open_dispute(tx, staff_actor(), payments[0].payment_id, payments[0].amount, "");
+            const auto outcome = random_below(2) == 0 ? dispute_outcome::won : dispute_outcome::lost;
+            close_dispute(tx, staff_actor(), dispute.dispute_id, outcome);
+            if (outcome == dispute_outcome::lost)
+                lost_ += dispute.amount.parts;
         });
     }
 
     void gift_random_product()
     {
-        const auto w = s_.make_order_input(pick_random(buyers_), pick_random(products_));
+        const auto w = shop_.make_order_input(pick_random(buyers_), pick_random(products_));
         ignore_rejection([&](db::transaction& tx) { gift_product(tx, staff_actor(), w); });
     }
 
     void add_random_lesson()
     {
-        s_.add_lesson(std::to_string(++lessons_) + (random_below(2) == 0 ? ", 51" : ", 52"));
-        s_.transact([](db::transaction& tx) { sync_module_entitlements(tx, 5); });
+        shop_.add_lesson(std::to_string(++lessons_) + (random_below(2) == 0 ? ", 51" : ", 52"));
+        shop_.transact([](db::transaction& tx) { sync_module_entitlements(tx, 5); });
     }
 
     void advance_random_time()
     {
         static const std::vector<std::string> times{
             "10 minutes", "31 minutes", "3 days", "30 days", "400 days"};
-        s_.advance_time(pick_random(times));
-        s_.transact([](db::transaction& tx) { expire_orders(tx, 1000); });
-        s_.transact([](db::transaction& tx) { send_renewal_reminders(tx, 1000); });
+        shop_.advance_time(pick_random(times));
+        shop_.transact([](db::transaction& tx) { expire_orders(tx, 1000); });
+        shop_.transact([](db::transaction& tx) { send_renewal_reminders(tx, 1000); });
     }
 
-    shop_fixture s_;
+    shop_fixture shop_;
     std::mt19937_64 random_;
     const base::keyring keys_{base::secret(base::to_base64(std::string(32, 'k')))};
     std::vector<std::string> products_{"course", "module", "lesson", "month", "week"};
@@ -348,8 +355,8 @@ private:
 
 std::uint64_t seed_from_env_or_random()
 {
-    const char* given = std::getenv("TEST_SEED");
-    return given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
+    const char* seed_text = std::getenv("TEST_SEED");
+    return seed_text ? std::strtoull(seed_text, nullptr, 10) : std::random_device{}();
 }
 
 // Returns how many orders were rejected as sold out.
@@ -374,9 +381,9 @@ int run_random_histories(int shops, int histories_each)
 // BILLING_HISTORIES: how many, each 250 steps long; 2 without it.
 TEST_CASE("in random histories, all money is accounted for and entitlements match paid orders")
 {
-    const char* many = std::getenv("BILLING_HISTORIES");
+    const char* history_count = std::getenv("BILLING_HISTORIES");
     auto seed = seed_from_env_or_random();
-    for (int left = many ? std::atoi(many) : 2; left > 0; --left, ++seed) {
+    for (int left = history_count ? std::atoi(history_count) : 2; left > 0; --left, ++seed) {
         std::cout << "a shop at random: seed " << seed << " (TEST_SEED=<seed> runs it again)\n";
         CAPTURE(seed);
         random_shop shop(seed);

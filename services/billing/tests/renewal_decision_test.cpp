@@ -13,13 +13,13 @@ const base::time_point renewal_day = std::chrono::sys_days(std::chrono::year(202
 // A card subscription at `from_renewal`, whose reminder is sent once that is due.
 renewal_state subscription_at(base::duration from_renewal)
 {
-    renewal_state s;
-    s.now = renewal_day + from_renewal;
-    s.renews_at = renewal_day;
-    s.next_period_at = renewal_day + 1h;
-    s.access_until = renewal_day + 240h;
-    s.is_renewal_reminder_sent = from_renewal > -72h;
-    return s;
+    renewal_state state;
+    state.now = renewal_day + from_renewal;
+    state.renews_at = renewal_day;
+    state.next_period_at = renewal_day + 1h;
+    state.access_until = renewal_day + 240h;
+    state.is_renewal_reminder_sent = from_renewal > -72h;
+    return state;
 }
 
 } // namespace
@@ -44,29 +44,29 @@ TEST_CASE("only a temporary decline is retried")
     CHECK(classify_decline("permission_revoked") == charge_status::revoked);
     for (const auto* reason :
         {"stolen_card", "card_expired", "authentication_required", "do_not_try_again", "new"})
-        CHECK(classify_decline(reason) == charge_status::declined_for_good);
+        CHECK(classify_decline(reason) == charge_status::declined_permanently);
 }
 
 TEST_CASE("a reminder comes before every charge, a week ahead for a year")
 {
-    auto s = subscription_at(-100h);
-    CHECK(decide_renewal(s).at == renewal_day - 72h);
-    s.is_yearly = true;
-    CHECK(decide_renewal(s).action == renewal_action::remind);
-    s = subscription_at(100h);
-    CHECK(decide_renewal(s).action == renewal_action::charge);
-    s.is_renewal_reminder_sent = false;
-    CHECK(decide_renewal(s).action == renewal_action::remind);
+    auto state = subscription_at(-100h);
+    CHECK(decide_renewal(state).at == renewal_day - 72h);
+    state.is_yearly = true;
+    CHECK(decide_renewal(state).action == renewal_action::remind);
+    state = subscription_at(100h);
+    CHECK(decide_renewal(state).action == renewal_action::charge);
+    state.is_renewal_reminder_sent = false;
+    CHECK(decide_renewal(state).action == renewal_action::remind);
 }
 
 TEST_CASE("a period is usable as soon as any of its parts is")
 {
     const period_part banned{.is_blocked = true}, owned{.is_replaced = true}, archived{.is_archived = true};
-    CHECK_FALSE(judge_period({banned, owned, archived, {}}).hold);
-    CHECK(judge_period({archived, banned}).hold == hold_reason::blocked);
-    CHECK(judge_period({owned, owned}).is_replaced);
-    CHECK_FALSE(judge_period({owned, banned}).is_replaced);
-    CHECK(judge_period({{.covered_until = renewal_day + 1h}, {.covered_until = renewal_day}, banned})
+    CHECK_FALSE(evaluate_period({banned, owned, archived, {}}).hold);
+    CHECK(evaluate_period({archived, banned}).hold == hold_reason::blocked);
+    CHECK(evaluate_period({owned, owned}).is_replaced);
+    CHECK_FALSE(evaluate_period({owned, banned}).is_replaced);
+    CHECK(evaluate_period({{.covered_until = renewal_day + 1h}, {.covered_until = renewal_day}, banned})
               .usable_from == renewal_day);
 }
 
@@ -74,39 +74,39 @@ TEST_CASE("only archiving ends a subscription whose period is unusable")
 {
     using enum hold_reason;
     const auto why = GENERATE(covered, blocked, unavailable, course_ending, archived);
-    auto s = subscription_at(-72h);
-    s.is_charged_by_provider = GENERATE(false, true);
-    s.period.hold = why;
-    CHECK(decide_renewal(s).action == renewal_action::hold); // instead of the reminder
-    CHECK_FALSE(is_charge_still_due(s));
-    s.hold = why;
-    s.now += 9000h;
-    s.access_until += 9000h;
-    CHECK(decide_renewal(s).action == (why == archived ? renewal_action::cancel : renewal_action::wait));
+    auto state = subscription_at(-72h);
+    state.is_charged_by_provider = GENERATE(false, true);
+    state.period.hold = why;
+    CHECK(decide_renewal(state).action == renewal_action::hold); // instead of the reminder
+    CHECK_FALSE(is_charge_still_due(state));
+    state.hold = why;
+    state.now += 9000h;
+    state.access_until += 9000h;
+    CHECK(decide_renewal(state).action == (why == archived ? renewal_action::cancel : renewal_action::wait));
 }
 
 TEST_CASE("Stars are refunded for other access only if it lasts about the whole period")
 {
-    auto s = subscription_at(0h);
-    s.is_charged_by_provider = true;
-    s.period.usable_from = renewal_day + std::chrono::days(7);
-    CHECK_FALSE(reason_to_postpone(s));
-    s.period.usable_from = renewal_day + std::chrono::days(28);
-    CHECK(reason_to_postpone(s) == hold_reason::covered);
+    auto state = subscription_at(0h);
+    state.is_charged_by_provider = true;
+    state.period.usable_from = renewal_day + std::chrono::days(7);
+    CHECK_FALSE(reason_to_postpone(state));
+    state.period.usable_from = renewal_day + std::chrono::days(28);
+    CHECK(reason_to_postpone(state) == hold_reason::covered);
 }
 
 TEST_CASE("a charge with an unknown outcome keeps access and uses no grace")
 {
-    auto s = subscription_at(300h);
-    s.charge = charge_status::pending;
-    s.is_past_due = true;
-    REQUIRE(decide_renewal(s).action == renewal_action::make_up_outage);
-    s.next_period_at = decide_renewal(s).at;
-    CHECK(decide_renewal(s).action == renewal_action::extend_access);
-    s.access_until = s.now + 72h;
-    CHECK(decide_renewal(s).action == renewal_action::wait);
-    s.charge = charge_status::declined;
-    CHECK(decide_renewal(s).reason == cancel_reason::payment_failed);
+    auto state = subscription_at(300h);
+    state.charge = charge_status::pending;
+    state.is_past_due = true;
+    REQUIRE(decide_renewal(state).action == renewal_action::compensate_outage);
+    state.next_period_at = decide_renewal(state).at;
+    CHECK(decide_renewal(state).action == renewal_action::extend_access);
+    state.access_until = state.now + 72h;
+    CHECK(decide_renewal(state).action == renewal_action::wait);
+    state.charge = charge_status::declined;
+    CHECK(decide_renewal(state).reason == cancel_reason::payment_failed);
 }
 
 TEST_CASE("a cancellation that a restore has undone comes before a due charge")

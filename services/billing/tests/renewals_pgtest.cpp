@@ -35,12 +35,13 @@ struct subscriber_fixture : shop_fixture
     }
     base::uuid subscribe(const std::string& product)
     {
-        const auto o = place_order_or_throw(buyer, product);
+        const auto order = place_order_or_throw(buyer, product);
         sql("update billing.orders set renewal_consent = 'Renew' where state = 'open'");
         transact([&](db::transaction& tx) {
-            credit_untracked_payment(tx, {o.order_id, account, uuid_text(o.order_id), o.total, {}, "card"});
+            credit_untracked_payment(
+                tx, {order.order_id, account, uuid_text(order.order_id), order.total, {}, "card"});
         });
-        return o.order_id;
+        return order.order_id;
     }
     // Lets the time pass, and returns the reason of the subscription's end or hold, or else its state.
     std::string after(const std::string& interval)
@@ -113,257 +114,261 @@ TEST_CASE("an unusable period is postponed until a day after its cause is gone")
                 "update telegram.channel_members set status = 'left'"},
         }));
     CAPTURE(change);
-    subscriber_fixture t;
-    t.id = t.subscribe(product);
-    t.sql(change);
-    t.transact(track_blocked_subscribers);
-    CHECK(t.query_number("select count(*) from billing.v_today where kind = 'blocked_subscribers'") ==
+    subscriber_fixture shop;
+    shop.id = shop.subscribe(product);
+    shop.sql(change);
+    shop.transact(track_blocked_subscribers);
+    CHECK(shop.query_number("select count(*) from billing.v_today where kind = 'blocked_subscribers'") ==
           (reason == "blocked" ? 1 : 0));
-    CHECK(t.at_renewal() == reason);
-    CHECK(t.after("50 days") == reason);
-    t.sql(undo);
-    CHECK(t.after("1 hour") == "active");
-    CHECK(t.charges() == 0);
-    t.after("1 day");
-    CHECK(t.charges() == 1);
-    CHECK(t.hours_until_new_cycle() == 1);
+    CHECK(shop.at_renewal() == reason);
+    CHECK(shop.after("50 days") == reason);
+    shop.sql(undo);
+    CHECK(shop.after("1 hour") == "active");
+    CHECK(shop.charges() == 0);
+    shop.after("1 day");
+    CHECK(shop.charges() == 1);
+    CHECK(shop.hours_until_new_cycle() == 1);
 }
 
 TEST_CASE("a subscription that was bought with test keys ends under live keys")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("month");
-    t.sql("update billing.payments set is_test = true");
-    CHECK(t.after("29 days") == "seller");
-    CHECK(t.charges() == 0);
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("month");
+    shop.sql("update billing.payments set is_test = true");
+    CHECK(shop.after("29 days") == "seller");
+    CHECK(shop.charges() == 0);
 }
 
 TEST_CASE("a withdrawn product with one locked lesson renews, unless it is paused before the provider's call")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("month");
-    t.sql(
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("month");
+    shop.sql(
         "update billing.products set state = 'withdrawn'; update billing.provider_accounts set is_enabled = false;" +
         lock_first_lesson);
-    CHECK(t.at_renewal() == "active");
+    CHECK(shop.at_renewal() == "active");
     const auto charge = base::parse_uuid(
-        t.query_value("select payment_id from billing.payments where charged_method_token = 'card'"))
+        shop.query_value("select payment_id from billing.payments where charged_method_token = 'card'"))
                             .value();
     const auto is_wanted = [&](db::transaction& tx) { return may_charge(tx, charge); };
-    CHECK(t.transact(is_wanted));
-    t.sql(pause_course);
-    CHECK_FALSE(t.transact(is_wanted));
+    CHECK(shop.transact(is_wanted));
+    shop.sql(pause_course);
+    CHECK_FALSE(shop.transact(is_wanted));
 }
 
 TEST_CASE("the larger of two subscriptions replaces the smaller, whichever came first")
 {
-    subscriber_fixture t;
-    const auto smaller = t.subscribe("monthly lesson");
-    t.id = t.subscribe(GENERATE(as<std::string>(), "monthly module", "month"));
+    subscriber_fixture shop;
+    const auto smaller = shop.subscribe("monthly lesson");
+    shop.id = shop.subscribe(GENERATE(as<std::string>(), "monthly module", "month"));
     if (GENERATE(false, true))
-        t.sql("update billing.subscriptions set created_at = now() + (now() - created_at)");
-    CHECK(t.after("1 hour") == "active");
-    t.id = smaller;
-    CHECK(t.after("1 hour") == "replaced");
+        shop.sql("update billing.subscriptions set created_at = now() + (now() - created_at)");
+    CHECK(shop.after("1 hour") == "active");
+    shop.id = smaller;
+    CHECK(shop.after("1 hour") == "replaced");
 }
 
 TEST_CASE("temporary access postpones the charge to its end, even after a decline")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("monthly lesson");
-    t.at_renewal();
-    t.sql(
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("monthly lesson");
+    shop.at_renewal();
+    shop.sql(
         "update billing.payments set state = 'cancelled', detail = 'card_expired' where charged_method_token = 'card'");
-    REQUIRE(t.after("2 hours") == "past_due");
+    REQUIRE(shop.after("2 hours") == "past_due");
     const bool is_same = GENERATE(false, true);
-    t.pay_in_full(t.place_order_or_throw(t.buyer, is_same ? "monthly lesson" : "month"));
-    CHECK(t.after("0") == (is_same ? "active" : "covered"));
-    t.sql("update billing.payments set created_at = created_at - interval '20 days'");
-    t.after(t.query_value(
+    shop.pay_in_full(shop.place_order_or_throw(shop.buyer, is_same ? "monthly lesson" : "month"));
+    CHECK(shop.after("0") == (is_same ? "active" : "covered"));
+    shop.sql("update billing.payments set created_at = created_at - interval '20 days'");
+    shop.after(shop.query_value(
         "select max(ends_at) - now() - interval '2 days' from billing.orders where state = 'paid'"));
-    CHECK(t.charges() == 1);
-    CHECK(t.after("47 hours") == "active");
-    CHECK(t.charges() == 2);
+    CHECK(shop.charges() == 1);
+    CHECK(shop.after("47 hours") == "active");
+    CHECK(shop.charges() == 2);
     CHECK(
-        t.query_number(
+        shop.query_number(
             "select count(*) from billing.orders where state = 'open' and ends_at > now() + interval '24 days'") ==
         1);
 }
 
 TEST_CASE("a channel that comes with the buyer's course is not charged for")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("channel");
-    t.pay_in_full(t.place_order_or_throw(t.buyer, "course"));
-    t.sql(
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("channel");
+    shop.pay_in_full(shop.place_order_or_throw(shop.buyer, "course"));
+    shop.sql(
         "update telegram.channels set is_included_with_course = true;"
         "insert into telegram.channel_entitlements select * from telegram.channel_rights() where access_reason = 'product'");
-    CHECK(t.at_renewal() == "covered");
+    CHECK(shop.at_renewal() == "covered");
 }
 
 TEST_CASE("money by hand for an unusable period is refunded, and the subscription stays")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("month");
-    t.at_renewal();
-    t.sql("update billing.payments set state = 'cancelled' where charged_method_token = 'card';" +
-          pause_course);
-    t.credit_test_payment(
-        base::parse_uuid(t.column("billing.renewal_order_id(subscription_id, 2)")).value(), 30000, "by hand");
-    CHECK(t.query_number("select sum(amount) from billing.refunds") == 30000);
-    CHECK(t.after("5 days") == "unavailable");
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("month");
+    shop.at_renewal();
+    shop.sql("update billing.payments set state = 'cancelled' where charged_method_token = 'card';" +
+             pause_course);
+    shop.credit_test_payment(
+        base::parse_uuid(shop.column("billing.renewal_order_id(subscription_id, 2)")).value(), 30000,
+        "by hand");
+    CHECK(shop.query_number("select sum(amount) from billing.refunds") == 30000);
+    CHECK(shop.after("5 days") == "unavailable");
 }
 
 TEST_CASE("money by hand is refunded if other access has covered its period meanwhile")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("monthly lesson");
-    t.at_renewal();
-    t.sql("update billing.payments set state = 'cancelled' where charged_method_token = 'card'");
-    t.pay_in_full(t.place_order_or_throw(t.buyer, "month"));
-    REQUIRE(t.after("2 hours") == "covered");
-    t.credit_test_payment(
-        base::parse_uuid(t.column("billing.renewal_order_id(subscription_id, 2)")).value(), 5000, "by hand");
-    CHECK(t.query_number("select coalesce(sum(amount), 0) from billing.refunds") == 5000);
-    CHECK(t.after("0") == "covered");
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("monthly lesson");
+    shop.at_renewal();
+    shop.sql("update billing.payments set state = 'cancelled' where charged_method_token = 'card'");
+    shop.pay_in_full(shop.place_order_or_throw(shop.buyer, "month"));
+    REQUIRE(shop.after("2 hours") == "covered");
+    shop.credit_test_payment(
+        base::parse_uuid(shop.column("billing.renewal_order_id(subscription_id, 2)")).value(), 5000,
+        "by hand");
+    CHECK(shop.query_number("select coalesce(sum(amount), 0) from billing.refunds") == 5000);
+    CHECK(shop.after("0") == "covered");
 }
 
 TEST_CASE("new contents end a hold that began after the period's order was opened")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("monthly lesson");
-    t.transact([&](db::transaction& tx) { open_next_period(tx, t.id); });
-    t.sql(lock_first_lesson);
-    REQUIRE(t.at_renewal() == "blocked");
-    t.sql("update billing.product_contents set lesson_id = null"
-          " where product_id = (select product_id from billing.orders where period = 1)");
-    CHECK(t.after("1 hour") == "active");
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("monthly lesson");
+    shop.transact([&](db::transaction& tx) { open_next_period(tx, shop.id); });
+    shop.sql(lock_first_lesson);
+    REQUIRE(shop.at_renewal() == "blocked");
+    shop.sql("update billing.product_contents set lesson_id = null"
+             " where product_id = (select product_id from billing.orders where period = 1)");
+    CHECK(shop.after("1 hour") == "active");
 }
 
 TEST_CASE("access includes the grace from the payment until the seller's counted cancellation")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("month");
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("month");
     const std::string grace =
         "select extract(day from e.until - o.ends_at) from billing.entitlements e join billing.orders o using (order_id)";
-    CHECK(t.query_number(grace) == 3);
+    CHECK(shop.query_number(grace) == 3);
     const auto end_all = [&](int confirmed) {
-        t.transact([&](db::transaction& tx) {
+        shop.transact([&](db::transaction& tx) {
             end_product_subscriptions(
-                tx, staff_actor(), find_product(tx, t.products.at("month")).value(), confirmed);
+                tx, staff_actor(), find_product(tx, shop.products.at("month")).value(), confirmed);
         });
     };
     CHECK_THROWS_AS(end_all(0), site::request_error);
-    CHECK(t.after("0") == "active");
+    CHECK(shop.after("0") == "active");
     end_all(1);
-    CHECK(t.after("0") == "seller");
-    CHECK(t.query_number(grace) == 0);
+    CHECK(shop.after("0") == "seller");
+    CHECK(shop.query_number(grace) == 0);
 }
 
 TEST_CASE("a bundle renews until its last course is archived", "[lifecycle]")
 {
-    subscriber_fixture t;
-    t.sql(
+    subscriber_fixture shop;
+    shop.sql(
         R"(insert into billing.seller_courses (course_id, seller_id) select 6, seller_id from billing.sellers;
     insert into learning.stepik_modules (course_id, module_id, position, title) values (6, 61, 1, 'One');
     insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount, gradable_steps, first_seen_at)
     values (6, 601, 61, 1, 'Lesson', 1, 1, now());
     insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (6, 601, 1, 'cccccccc');
     insert into billing.product_contents (product_id, course_id) select product_id, 6 from billing.products where title = 'month')");
-    t.id = t.subscribe("month");
-    t.sql(pause_course + ", archived_at = now() where course_id = 5");
+    shop.id = shop.subscribe("month");
+    shop.sql(pause_course + ", archived_at = now() where course_id = 5");
     CHECK(
-        t.query_value(
+        shop.query_value(
             "select string_agg(reason, ' ' order by course_id) from catalog.v_transfer_obstacles where reason like 'renewing%'") ==
         "renewing_bundle renewing");
     const bool is_last_archived = GENERATE(false, true);
     if (is_last_archived)
-        t.sql(pause_course + ", archived_at = now()");
-    CHECK(t.at_renewal() == (is_last_archived ? "goods_ended" : "active"));
-    CHECK(t.column("is_renewal_reminder_sent") == (is_last_archived ? "f" : "t"));
-    CHECK(t.charges() == (is_last_archived ? 0 : 1));
+        shop.sql(pause_course + ", archived_at = now()");
+    CHECK(shop.at_renewal() == (is_last_archived ? "goods_ended" : "active"));
+    CHECK(shop.column("is_renewal_reminder_sent") == (is_last_archived ? "f" : "t"));
+    CHECK(shop.charges() == (is_last_archived ? 0 : 1));
 }
 
 TEST_CASE("a course without videos renews for the channel that comes with it")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("month");
-    t.sql("delete from catalog.lesson_media; update telegram.channels set is_included_with_course = true;"
-          "insert into telegram.channel_entitlements select * from telegram.channel_rights()");
-    CHECK(t.at_renewal() == "active");
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("month");
+    shop.sql("delete from catalog.lesson_media; update telegram.channels set is_included_with_course = true;"
+             "insert into telegram.channel_entitlements select * from telegram.channel_rights()");
+    CHECK(shop.at_renewal() == "active");
 }
 
 TEST_CASE("a buyer cannot order what is all locked or banned")
 {
-    subscriber_fixture t;
-    t.sql(lock_first_lesson +
-          "; insert into telegram.channel_members (channel_id, telegram_id, user_id, status)"
-          " select channel_id, 7, id, 'banned' from telegram.channels, accounts.users");
+    subscriber_fixture shop;
+    shop.sql(lock_first_lesson +
+             "; insert into telegram.channel_members (channel_id, telegram_id, user_id, status)"
+             " select channel_id, 7, id, 'banned' from telegram.channels, accounts.users");
     for (const auto* product : {"channel", "lesson", "monthly module"})
-        CHECK(t.try_place_order(t.make_order_input(t.buyer, product)).refusal == order_error::blocked);
-    CHECK_FALSE(t.try_place_order(t.make_order_input(t.buyer, "month")).refusal);
+        CHECK(
+            shop.try_place_order(shop.make_order_input(shop.buyer, product)).refusal == order_error::blocked);
+    CHECK_FALSE(shop.try_place_order(shop.make_order_input(shop.buyer, "month")).refusal);
 }
 
 TEST_CASE("a course that is closed for the buyer is neither sold nor renewed, until it is reopened")
 {
-    subscriber_fixture t;
-    const auto unpaid = t.try_place_order(t.make_order_input(t.buyer, "lesson")).order;
-    t.id = t.subscribe("month");
-    t.sql("insert into accounts.course_closures (user_id, course_id) select id, 5 from accounts.users;"
-          "insert into billing.product_contents (product_id, course_id)"
-          " select product_id, 6 from billing.products where title = 'module'");
+    subscriber_fixture shop;
+    const auto unpaid = shop.try_place_order(shop.make_order_input(shop.buyer, "lesson")).order;
+    shop.id = shop.subscribe("month");
+    shop.sql("insert into accounts.course_closures (user_id, course_id) select id, 5 from accounts.users;"
+             "insert into billing.product_contents (product_id, course_id)"
+             " select product_id, 6 from billing.products where title = 'module'");
     for (const auto* product : {"course", "module"})
-        CHECK(t.try_place_order(t.make_order_input(t.buyer, product)).refusal == order_error::blocked);
-    CHECK(
-        t.query_number("select count(*) from billing.v_redundant_products") == 0); // no page says it is owned
-    t.transact(track_blocked_subscribers);
-    CHECK(t.query_number("select count(*) from billing.refund_offers") == 1);
-    CHECK(t.query_number("select count(*) from billing.orders where state = 'open' and expires_at > now()") ==
-          0);
-    t.pay_in_full(unpaid);
-    CHECK(t.query_value("select reason from billing.refunds") == "The course was closed for the buyer");
-    t.at_renewal();
-    CHECK(t.column("hold_reason") == "blocked");
-    CHECK(t.charges() == 0);
-    t.sql("delete from accounts.course_closures");
-    CHECK_FALSE(t.try_place_order(t.make_order_input(t.buyer, "course")).refusal);
+        CHECK(
+            shop.try_place_order(shop.make_order_input(shop.buyer, product)).refusal == order_error::blocked);
+    CHECK(shop.query_number("select count(*) from billing.v_redundant_products") ==
+          0); // no page says it is owned
+    shop.transact(track_blocked_subscribers);
+    CHECK(shop.query_number("select count(*) from billing.refund_offers") == 1);
+    CHECK(shop.query_number(
+              "select count(*) from billing.orders where state = 'open' and expires_at > now()") == 0);
+    shop.pay_in_full(unpaid);
+    CHECK(shop.query_value("select reason from billing.refunds") == "The course was closed for the buyer");
+    shop.at_renewal();
+    CHECK(shop.column("hold_reason") == "blocked");
+    CHECK(shop.charges() == 0);
+    shop.sql("delete from accounts.course_closures");
+    CHECK_FALSE(shop.try_place_order(shop.make_order_input(shop.buyer, "course")).refusal);
 }
 
 TEST_CASE("an offer knows the subscription that it replaces, and the days that remain of it")
 {
-    subscriber_fixture t;
-    t.add_product("year", "'year', null", 90000, "5, null, null");
-    t.id = t.subscribe("month");
-    const auto promised = t.transact([&](db::transaction& tx) {
-        CHECK(would_replace_subscription(tx, t.products.at("year"), t.id));
-        CHECK_FALSE(would_replace_subscription(tx, t.products.at("monthly lesson"), t.id));
-        return end_of_new_term(tx, t.buyer, t.products.at("year"));
+    subscriber_fixture shop;
+    shop.add_product("year", "'year', null", 90000, "5, null, null");
+    shop.id = shop.subscribe("month");
+    const auto promised = shop.transact([&](db::transaction& tx) {
+        CHECK(would_replace_subscription(tx, shop.products.at("year"), shop.id));
+        CHECK_FALSE(would_replace_subscription(tx, shop.products.at("monthly lesson"), shop.id));
+        return end_of_new_term(tx, shop.buyer, shop.products.at("year"));
     });
-    const auto yearly = t.subscribe("year");
-    t.transact(
+    const auto yearly = shop.subscribe("year");
+    shop.transact(
         [&](db::transaction& tx) { CHECK(find_subscription(tx, yearly).value().paid_until == promised); });
 }
 
 TEST_CASE("a subscription has the present address of its account")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("month");
-    t.sql("update billing.orders set email = 'dropped@example.org', has_separate_email = false");
-    CHECK(t.query_number(
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("month");
+    shop.sql("update billing.orders set email = 'dropped@example.org', has_separate_email = false");
+    CHECK(shop.query_number(
               "select count(*) from billing.v_subscriptions join accounts.v_emails using (user_id, email)") ==
           1);
 }
 
 TEST_CASE("the days for which an outage has interrupted access are not charged")
 {
-    subscriber_fixture t;
-    t.id = t.subscribe("month");
-    t.after(t.column("renews_at - now() - interval '2 days'"));
+    subscriber_fixture shop;
+    shop.id = shop.subscribe("month");
+    shop.after(shop.column("renews_at - now() - interval '2 days'"));
     if (GENERATE(false, true)) {
-        t.after("2 days");
-        t.sql("update billing.payments set state = 'cancelled' where charged_method_token = 'card'");
-        REQUIRE(t.after("0") == "past_due");
+        shop.after("2 days");
+        shop.sql("update billing.payments set state = 'cancelled' where charged_method_token = 'card'");
+        REQUIRE(shop.after("0") == "past_due");
     }
-    t.after("12 days");
-    CHECK(t.hours_until_new_cycle() == -24 * grace_days);
+    shop.after("12 days");
+    CHECK(shop.hours_until_new_cycle() == -24 * grace_days);
 }

@@ -51,14 +51,14 @@ public:
 
     static std::string new_id() { return base::to_string(base::new_uuid()); }
 
-    int post_sales_form(const site::visitor& who, const std::string& path, const fields& sent)
+    int post_sales_form(const site::visitor& viewer, const std::string& path, const fields& form)
     {
-        last = gateway.post(who, "/admin/sales" + path, sent);
+        last = gateway.post(viewer, "/admin/sales" + path, form);
         return last.status;
     }
-    std::string get_page(const site::visitor& who, const std::string& path)
+    std::string get_page(const site::visitor& viewer, const std::string& path)
     {
-        return gateway.get(who, "/admin/sales" + path).text;
+        return gateway.get(viewer, "/admin/sales" + path).text;
     }
     // Posts Clara's product form; `other` overrides the default fields.
     int post_product(const std::string& id, const fields& other = {})
@@ -87,12 +87,12 @@ private:
     static const slices::slice& seller_slice()
     {
         static const slices::slice out = [] {
-            auto s = slices::find("billing");
-            std::erase_if(s.routes, [](const auto& r) {
-                return !r.path.starts_with("/admin/") &&
-                       (!r.path.starts_with("/v1/") || r.path.starts_with("/v1/me"));
+            auto slice = slices::find("billing");
+            std::erase_if(slice.routes, [](const auto& route) {
+                return !route.path.starts_with("/admin/") &&
+                       (!route.path.starts_with("/v1/") || route.path.starts_with("/v1/me"));
             });
-            return s;
+            return slice;
         }();
         return out;
     }
@@ -100,32 +100,32 @@ private:
 
 bool page_has(const std::string& page, std::string_view text)
 {
-    const bool is_there = page.find(text) != page.npos;
-    if (!is_there)
+    const bool is_found = page.find(text) != page.npos;
+    if (!is_found)
         UNSCOPED_INFO(page);
-    return is_there;
+    return is_found;
 }
 
 } // namespace
 
 TEST_CASE("the Stars total shows what the seller's bot has spent on gifts", "[seller][gifts]")
 {
-    seller_fixture o;
-    o.sql(
+    seller_fixture shop;
+    shop.sql(
         "insert into telegram.bots (name, bot_id, username) values ('main', 1, 'school_bot');"
         "insert into billing.prices (product_id, currency, amount) select product_id, 'XTR', 250 from billing.products;"
         "insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, requested_at)"
         " select gen_random_uuid(), bot, '7', 37, '', state, now()"
         " from (values ('main', 'done'), ('main', 'done'), ('main', 'refused'), ('other', 'done')) c (bot, state)");
-    o.connect_provider("stars", {{"receipts", "nobody"}}, "");
-    const auto order = o.add_order(currency::stars);
-    const auto payment = base::to_string(o.add_payment(order, "stars").payment_id);
-    o.sql("insert into telegram.star_invoices values ('" + payment +
-          "', 'https://t.me/$x', '');"
-          "insert into telegram.star_payments values ('c', 'main', 7, '" +
-          payment + "', 250, now())");
-    o.run_worker_until([&] { return o.query_order_state(order) == "paid"; });
-    const auto page = o.get_page(o.author, "?currency=XTR");
+    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    const auto order = shop.add_order(currency::stars);
+    const auto payment = base::to_string(shop.add_payment(order, "stars").payment_id);
+    shop.sql("insert into telegram.star_invoices values ('" + payment +
+             "', 'https://t.me/$x', '');"
+             "insert into telegram.star_payments values ('c', 'main', 7, '" +
+             payment + "', 250, now())");
+    shop.run_worker_until([&] { return shop.query_order_state(order) == "paid"; });
+    const auto page = shop.get_page(shop.author, "?currency=XTR");
     CHECK_THAT(page, !Catch::Contains(">XTR<"));
     CHECK(page_has(page, "Gifts sent by the bot</dt><dd><strong>74"));
 }
@@ -133,80 +133,81 @@ TEST_CASE("the Stars total shows what the seller's bot has spent on gifts", "[se
 TEST_CASE(
     "a duplicate purchase from two accounts is shown to the seller and refunded with one button", "[seller]")
 {
-    seller_fixture o;
+    seller_fixture shop;
     const auto buys = [&] {
-        const auto order = o.add_order();
-        const auto payment = o.add_payment(order, "transfer");
-        o.poll_payment_once(payment);
+        const auto order = shop.add_order();
+        const auto payment = shop.add_payment(order, "transfer");
+        shop.poll_payment_once(payment);
         const auto path = "/orders/" + base::to_string(order);
-        REQUIRE(o.post_sales_form(o.author, path + "/mark-paid",
+        REQUIRE(shop.post_sales_form(shop.author, path + "/mark-paid",
                     {{"once", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
                         {"amount", "1500"}}) == 303);
         return path;
     };
     const auto first = buys();
     const auto second = buys();
-    o.sql(
+    shop.sql(
         "insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,"
         " cause, priority, playable_scopes, entitled_by) select gen_random_uuid(), user_id, 5, 501, 'x', 'x',"
         " 'confirmed', 'entitled', 'fresh', '{a,b}', 'billing' from billing.orders");
-    CHECK(page_has(o.get_page(o.author, second), "the buyer will lose 2 videos."));
-    CHECK(o.get_page(o.author, "").find("Duplicate purchase") == std::string::npos);
-    const auto stays = o.query_value("select user_id from billing.orders order by number limit 1");
-    o.sql("update accounts.users set deleted_at = now(), merged_into = '" + stays + "' where id <> '" +
-          stays + "' and id in (select user_id from billing.orders); update billing.orders set user_id = '" +
-          stays + "'; update billing.entitlements set user_id = '" + stays + "'");
-    CHECK(page_has(o.get_page(o.author, ""), "Duplicate purchase: orders"));
-    CHECK_THAT(o.get_page(o.author, second), !Catch::Contains("the buyer will lose"));
-    o.sql(
+    CHECK(page_has(shop.get_page(shop.author, second), "the buyer will lose 2 videos."));
+    CHECK(shop.get_page(shop.author, "").find("Duplicate purchase") == std::string::npos);
+    const auto stays = shop.query_value("select user_id from billing.orders order by number limit 1");
+    shop.sql("update accounts.users set deleted_at = now(), merged_into = '" + stays + "' where id <> '" +
+             stays +
+             "' and id in (select user_id from billing.orders); update billing.orders set user_id = '" +
+             stays + "'; update billing.entitlements set user_id = '" + stays + "'");
+    CHECK(page_has(shop.get_page(shop.author, ""), "Duplicate purchase: orders"));
+    CHECK_THAT(shop.get_page(shop.author, second), !Catch::Contains("the buyer will lose"));
+    shop.sql(
         "insert into accounts.lesson_views (course_id, lesson_id, user_id, plays_of_kept_account, plays_of_merged_account) values"
         " (5, 501, '" +
         stays + "', 9, 1), (5, 502, '" + stays + "', 0, 1), (6, 601, '" + stays + "', 9, 9)");
-    CHECK(o.get_page(o.author, "").find("Duplicate purchase") == std::string::npos); // both were opened
-    o.sql(
+    CHECK(shop.get_page(shop.author, "").find("Duplicate purchase") == std::string::npos); // both were opened
+    shop.sql(
         "delete from accounts.lesson_views where lesson_id = 502"); // only the payment confirmation page has played it
-    CHECK(page_has(o.get_page(o.author, ""), "Duplicate purchase: orders"));
-    CHECK(page_has(o.get_page(o.author, second), "the same product from two accounts"));
-    CHECK(o.get_page(o.author, first).find("from two accounts") == std::string::npos);
-    CHECK(o.post_sales_form(o.author, second + "/refund",
+    CHECK(page_has(shop.get_page(shop.author, ""), "Duplicate purchase: orders"));
+    CHECK(page_has(shop.get_page(shop.author, second), "the same product from two accounts"));
+    CHECK(shop.get_page(shop.author, first).find("from two accounts") == std::string::npos);
+    CHECK(shop.post_sales_form(shop.author, second + "/refund",
               {{"once", seller_fixture::new_id()}, {"amount", "1500"}, {"reason", "Duplicate purchase"}}) ==
           303);
-    CHECK(o.get_page(o.author, "").find("Duplicate purchase") == std::string::npos);
-    CHECK(o.query_value("select state from billing.orders order by number limit 1") == "paid");
+    CHECK(shop.get_page(shop.author, "").find("Duplicate purchase") == std::string::npos);
+    CHECK(shop.query_value("select state from billing.orders order by number limit 1") == "paid");
 }
 
 TEST_CASE("gift lookups of unrelated people are limited and audited, and skip addresses that another author "
           "entered",
     "[seller]")
 {
-    seller_fixture o;
+    seller_fixture shop;
     const auto product = seller_fixture::new_id();
-    REQUIRE(o.post_product(product) == 303);
+    REQUIRE(shop.post_product(product) == 303);
     const auto gives = [&](const std::string& email) {
         const nlohmann::json payload{{"product_id", product}, {"email", email}};
-        return o.gateway.call(o.author, "POST", "/v1/orders", payload.dump()).status;
+        return shop.gateway.call(shop.author, "POST", "/v1/orders", payload.dump()).status;
     };
-    o.sql(
+    shop.sql(
         "insert into accounts.users (id, email, created_by) values (gen_random_uuid(), 'trap@example.org', '" +
-        o.egor.name() + "'), (gen_random_uuid(), 'own@example.org', '" + o.author.name() + "')");
+        shop.egor.name() + "'), (gen_random_uuid(), 'own@example.org', '" + shop.author.name() + "')");
     CHECK(gives("trap@example.org") == 400);
     for (int i = 1; i < max_gift_lookups_per_day; ++i)
         CHECK(gives("nobody@example.org") == 400);
     CHECK(gives("nobody@example.org") == 429);
     CHECK(gives("egor@example.org") == 429);
-    CHECK(o.post_sales_form(o.author, "/orders",
-              {{"seller", base::to_string(o.seller)}, {"email", "egor@example.org"}, {"product", product},
+    CHECK(shop.post_sales_form(shop.author, "/orders",
+              {{"seller", base::to_string(shop.seller)}, {"email", "egor@example.org"}, {"product", product},
                   {"once", seller_fixture::new_id()}}) == 422);
-    CHECK(o.query_value("select count(*) from billing.outbox where body like '%order.look_up%'") == "10");
+    CHECK(shop.query_value("select count(*) from billing.outbox where body like '%order.look_up%'") == "10");
     CHECK(gives("own@example.org") == 201);
-    o.sql("update billing.gift_lookups set requested_at = requested_at - interval '1 day'");
+    shop.sql("update billing.gift_lookups set requested_at = requested_at - interval '1 day'");
     CHECK(gives("egor@example.org") == 201);
 }
 
 TEST_CASE("an author sets up a shop, and each setup step is checked off automatically", "[seller]")
 {
-    seller_fixture o;
-    CHECK(page_has(o.get_page(o.egor, ""), "Start selling"));
+    seller_fixture shop;
+    CHECK(page_has(shop.get_page(shop.egor, ""), "Start selling"));
     const seller_fixture::fields entries{
         {"once", seller_fixture::new_id()}, {"name", "Egor"}, {"contact", "egor@example.org"}};
     auto with = [&](const std::string& course) {
@@ -214,85 +215,86 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
         out.emplace_back("course-" + course, "on");
         return out;
     };
-    CHECK(o.post_sales_form(o.egor, "", entries) == 422);   // no course selected
-    CHECK(o.post_sales_form(o.egor, "", with("5")) == 404); // Clara's
-    CHECK(o.post_sales_form(o.egor, "", with("6")) == 303);
-    CHECK(o.post_sales_form(o.egor, "", with("6")) == 303); // a double click
-    CHECK(o.query_value("select count(*) from billing.sellers") == "2");
-    CHECK(page_has(o.get_page(o.egor, ""), "4 steps to your first sale"));
+    CHECK(shop.post_sales_form(shop.egor, "", entries) == 422);   // no course selected
+    CHECK(shop.post_sales_form(shop.egor, "", with("5")) == 404); // Clara's
+    CHECK(shop.post_sales_form(shop.egor, "", with("6")) == 303);
+    CHECK(shop.post_sales_form(shop.egor, "", with("6")) == 303); // a double click
+    CHECK(shop.query_value("select count(*) from billing.sellers") == "2");
+    CHECK(page_has(shop.get_page(shop.egor, ""), "4 steps to your first sale"));
 
-    const auto seller = o.query_value("select seller_id from billing.seller_courses where course_id = 6");
+    const auto seller = shop.query_value("select seller_id from billing.seller_courses where course_id = 6");
     const auto path = "/products/" + seller_fixture::new_id();
     seller_fixture::fields product{{"seller", seller}, {"title", "All of it"}, {"description", ""},
         {"term", "forever"}, {"price-RUB", ""}, {"content-6.0.0", "on"}};
-    CHECK(o.post_sales_form(o.egor, path, product) == 303);
-    CHECK(o.post_sales_form(o.egor, path + "/state", {{"state", "on_sale"}}) == 422); // no price
+    CHECK(shop.post_sales_form(shop.egor, path, product) == 303);
+    CHECK(shop.post_sales_form(shop.egor, path + "/state", {{"state", "on_sale"}}) == 422); // no price
     product[4].second = "1 500,50";
-    CHECK(o.post_sales_form(o.egor, path, product) == 303);
-    CHECK(o.post_sales_form(o.egor, path + "/state", {{"state", "on_sale"}}) == 422); // no terms
+    CHECK(shop.post_sales_form(shop.egor, path, product) == 303);
+    CHECK(shop.post_sales_form(shop.egor, path + "/state", {{"state", "on_sale"}}) == 422); // no terms
     seller_fixture::fields terms{{"seller", seller}, {"kind", "self_employed"}, {"legal_name", "Egor Orlov"},
         {"tax_number", "500100732259"}, {"offer", "https://egor.test/offer"}, {"privacy", "We keep little."}};
-    CHECK(o.post_sales_form(o.egor, "/terms", terms) == 422); // no refund policy
+    CHECK(shop.post_sales_form(shop.egor, "/terms", terms) == 422); // no refund policy
     terms.insert(terms.end(), {{"days-1", "7"}, {"percent-1", "100"}});
-    CHECK(o.post_sales_form(o.author, "/terms", terms) == 404);
-    CHECK(o.post_sales_form(o.egor, "/terms", terms) == 303);
-    CHECK(o.post_sales_form(o.egor, path + "/state", {{"state", "on_sale"}}) == 303);
-    CHECK(page_has(o.get_page(o.egor, path), "value=\"https://site.test/shop/"));
-    CHECK(page_has(
-        o.get_page(o.author, ""), "Buyers check your terms of sale")); // Clara sold before there were terms
+    CHECK(shop.post_sales_form(shop.author, "/terms", terms) == 404);
+    CHECK(shop.post_sales_form(shop.egor, "/terms", terms) == 303);
+    CHECK(shop.post_sales_form(shop.egor, path + "/state", {{"state", "on_sale"}}) == 303);
+    CHECK(page_has(shop.get_page(shop.egor, path), "value=\"https://site.test/shop/"));
+    CHECK(page_has(shop.get_page(shop.author, ""),
+        "Buyers check your terms of sale")); // Clara sold before there were terms
     CHECK(
-        o.query_value(
+        shop.query_value(
             "select amount from billing.prices r join billing.products p using (product_id) where p.seller_id = '" +
             seller + "'") == "150050");
-    CHECK(page_has(o.get_page(o.egor, ""), "1 step to your first sale"));
-    CHECK(o.post_sales_form(o.author, path + "/state", {{"state", "withdrawn"}}) == 404); // somebody else's
+    CHECK(page_has(shop.get_page(shop.egor, ""), "1 step to your first sale"));
+    CHECK(shop.post_sales_form(shop.author, path + "/state", {{"state", "withdrawn"}}) ==
+          404); // somebody else's
 
     const seller_fixture::fields keys{
         {"seller", seller}, {"details", "Card 2200 0000 0000 0000"}, {"receipts", "nobody"}};
-    CHECK(o.post_sales_form(o.egor, "/payment-methods/transfer", keys) == 303);
-    CHECK(page_has(o.get_page(o.egor, ""), "No sales yet today"));
-    CHECK(o.get_page(o.egor, "").find("first sale") == std::string::npos);
+    CHECK(shop.post_sales_form(shop.egor, "/payment-methods/transfer", keys) == 303);
+    CHECK(page_has(shop.get_page(shop.egor, ""), "No sales yet today"));
+    CHECK(shop.get_page(shop.egor, "").find("first sale") == std::string::npos);
 
-    CHECK(o.post_sales_form(o.egor, "/courses/6", {{"seller", seller}, {"for_buyers", "yes"}}) == 200);
-    CHECK(page_has(o.last.text, "All of it · 0 buyers"));
-    CHECK(o.query_value("select count(*) from access.v_reserved_courses") == "0");
-    CHECK(o.post_sales_form(o.egor, "/courses/6",
+    CHECK(shop.post_sales_form(shop.egor, "/courses/6", {{"seller", seller}, {"for_buyers", "yes"}}) == 200);
+    CHECK(page_has(shop.last.text, "All of it · 0 buyers"));
+    CHECK(shop.query_value("select count(*) from access.v_reserved_courses") == "0");
+    CHECK(shop.post_sales_form(shop.egor, "/courses/6",
               {{"seller", seller}, {"for_buyers", "yes"}, {"answered", "yes"},
                   {"passing-" + path.substr(path.rfind('/') + 1), "on"}}) == 303);
-    CHECK(page_has(o.get_page(o.egor, path), "value=\"on_progress\" checked"));
-    CHECK(o.query_value("select course_id from access.v_reserved_courses") == "6");
-    o.sql(
+    CHECK(page_has(shop.get_page(shop.egor, path), "value=\"on_progress\" checked"));
+    CHECK(shop.query_value("select course_id from access.v_reserved_courses") == "6");
+    shop.sql(
         "insert into learning.stepik_modules (course_id, module_id, position, title) values (6, 61, 1, 'One');"
         "insert into learning.stepik_lessons (course_id, lesson_id, module_id, position, title, steps_amount,"
         " gradable_steps, first_seen_at) values (6, 601, 61, 1, 'To try it', 1, 1, now())");
-    CHECK(page_has(o.get_page(o.egor, "/products"), "free-601"));
+    CHECK(page_has(shop.get_page(shop.egor, "/products"), "free-601"));
     const seller_fixture::fields free{{"seller", seller}, {"for_buyers", "yes"}, {"free-601", "on"}};
-    CHECK(o.post_sales_form(o.egor, "/courses/6", free) == 303);
-    CHECK(o.query_value("select free_lessons from access.v_reserved_courses") == "{601}");
-    CHECK(page_has(o.get_page(o.egor, "/products"), "1 free lesson"));
+    CHECK(shop.post_sales_form(shop.egor, "/courses/6", free) == 303);
+    CHECK(shop.query_value("select free_lessons from access.v_reserved_courses") == "{601}");
+    CHECK(page_has(shop.get_page(shop.egor, "/products"), "1 free lesson"));
 }
 
 TEST_CASE("an author's second course joins the shop with its first product", "[seller]")
 {
-    seller_fixture o;
-    CHECK(page_has(o.get_page(o.egor, "/new-product"), "Seller name"));
-    CHECK_THAT(o.get_page(o.author, "/new-product"), !Catch::Contains("Course 6"));
-    o.sql("update billing.sellers set contact = 'clara@example.org'");
-    o.author.authors_of.insert(6);
-    CHECK(page_has(o.get_page(o.author, "/new-product"), "name=\"content-6.0.0\">"));
-    CHECK(page_has(o.get_page(o.author, "/new-product?course=6"), "name=\"content-6.0.0\" checked>"));
+    seller_fixture shop;
+    CHECK(page_has(shop.get_page(shop.egor, "/new-product"), "Seller name"));
+    CHECK_THAT(shop.get_page(shop.author, "/new-product"), !Catch::Contains("Course 6"));
+    shop.sql("update billing.sellers set contact = 'clara@example.org'");
+    shop.author.authors_of.insert(6);
+    CHECK(page_has(shop.get_page(shop.author, "/new-product"), "name=\"content-6.0.0\">"));
+    CHECK(page_has(shop.get_page(shop.author, "/new-product?course=6"), "name=\"content-6.0.0\" checked>"));
 
-    const auto courses = [&] { return o.query_value("select count(*) from billing.seller_courses"); };
-    CHECK(o.post_product(seller_fixture::new_id(), {{"content-6.0.0", "on"}, {"title", ""}}) == 422);
+    const auto courses = [&] { return shop.query_value("select count(*) from billing.seller_courses"); };
+    CHECK(shop.post_product(seller_fixture::new_id(), {{"content-6.0.0", "on"}, {"title", ""}}) == 422);
     CHECK(courses() == "1");
-    CHECK(o.post_product(seller_fixture::new_id(), {{"content-6.0.0", "on"}}) == 303);
+    CHECK(shop.post_product(seller_fixture::new_id(), {{"content-6.0.0", "on"}}) == 303);
     CHECK(courses() == "2");
 }
 
 TEST_CASE("validation errors of a product or promo code appear in the form, and nothing changes", "[seller]")
 {
-    seller_fixture o;
-    const std::vector<std::pair<seller_fixture::fields, std::string>> wrong{
+    seller_fixture shop;
+    const std::vector<std::pair<seller_fixture::fields, std::string>> invalid_forms{
         {{{"title", ""}}, "Enter a product title"},
         {{{"price-RUB", "cheap"}}, "“cheap” is not a valid amount"},
         {{{"price-RUB", "0"}, {"price-USD", "5"}}, "A price of 0 makes the product free"},
@@ -301,17 +303,18 @@ TEST_CASE("validation errors of a product or promo code appear in the form, and 
         {{{"term", "until"}}, "Enter the last day of access"},
         {{{"content-6.0.0", "on"}}, "not in your courses"},
     };
-    for (const auto& [sent, sentence] : wrong) {
-        CHECK(o.post_product(seller_fixture::new_id(), sent) == 422);
-        CHECK(page_has(o.last.text, sentence));
+    for (const auto& [form, sentence] : invalid_forms) {
+        CHECK(shop.post_product(seller_fixture::new_id(), form) == 422);
+        CHECK(page_has(shop.last.text, sentence));
     }
-    CHECK(o.query_value("select count(*) from billing.products") == "1"); // the fixture's own
+    CHECK(shop.query_value("select count(*) from billing.products") == "1"); // the fixture's own
 
-    const auto saves_code = [&](const std::string& code, const std::string& amount_off, const std::string& in,
-                                const std::string& until = "") {
-        return o.post_sales_form(o.author, "/codes/" + seller_fixture::new_id(),
-            {{"seller", base::to_string(o.seller)}, {"code", code}, {"amount_off", amount_off}, {"in", in},
-                {"product", ""}, {"max_redemptions", ""}, {"max_per_person", "1"}, {"until", until}});
+    const auto saves_code = [&](const std::string& code, const std::string& amount_off,
+                                const std::string& unit, const std::string& until = "") {
+        return shop.post_sales_form(shop.author, "/codes/" + seller_fixture::new_id(),
+            {{"seller", base::to_string(shop.seller)}, {"code", code}, {"amount_off", amount_off},
+                {"in", unit}, {"product", ""}, {"max_redemptions", ""}, {"max_per_person", "1"},
+                {"until", until}});
     };
     CHECK(saves_code("весна 20", "20", "percent") == 303);
     CHECK(saves_code("ВЕСНА20", "10", "percent") == 422); // the same one
@@ -319,79 +322,82 @@ TEST_CASE("validation errors of a product or promo code appear in the form, and 
     CHECK(saves_code("SPRING", "0", "RUB") == 422);
     CHECK(saves_code("A!", "10", "percent") == 422);
     CHECK(saves_code("SPRING", "10", "percent", "2020-01-31") == 422); // over before it begins
-    CHECK(page_has(o.last.text, "<strong>ВЕСНА20</strong>"));
-    CHECK_FALSE(page_has(o.last.text, "until 2020-01-31")); // the day in the form is not the listed code's
-    CHECK(o.query_value("select string_agg(code, ' ') from billing.promo_codes") == "ВЕСНА20");
+    CHECK(page_has(shop.last.text, "<strong>ВЕСНА20</strong>"));
+    CHECK_FALSE(page_has(shop.last.text, "until 2020-01-31")); // the day in the form is not the listed code's
+    CHECK(shop.query_value("select string_agg(code, ' ') from billing.promo_codes") == "ВЕСНА20");
 }
 
 TEST_CASE(
     "a transfer is confirmed and refunded manually, and each figure is the sum of its entries", "[seller]")
 {
-    seller_fixture o;
+    seller_fixture shop;
     testkit::avoid_midnight();
-    const auto order = o.add_order();
-    const auto payment = o.add_payment(order, "transfer");
-    o.poll_payment_once(payment);
-    CHECK(page_has(o.get_page(o.author, ""), "Have you received 1,500"));
+    const auto order = shop.add_order();
+    const auto payment = shop.add_payment(order, "transfer");
+    shop.poll_payment_once(payment);
+    CHECK(page_has(shop.get_page(shop.author, ""), "Have you received 1,500"));
     const auto path = "/orders/" + base::to_string(order);
     const seller_fixture::fields arrived{{"once", seller_fixture::new_id()},
         {"payment", base::to_string(payment.payment_id)}, {"amount", "1500"}};
-    CHECK(o.post_sales_form(o.egor, path + "/mark-paid", arrived) == 404);
-    CHECK(o.post_sales_form(o.author, path + "/mark-paid", arrived) == 303);
-    CHECK(o.query_order_state(order) == "paid");
-    CHECK(page_has(o.get_page(o.author, ""), "Today: 1,500"));
-    CHECK(page_has(o.get_page(o.author, "/ledger?account=sales&currency=RUB"), "1,500"));
+    CHECK(shop.post_sales_form(shop.egor, path + "/mark-paid", arrived) == 404);
+    CHECK(shop.post_sales_form(shop.author, path + "/mark-paid", arrived) == 303);
+    CHECK(shop.query_order_state(order) == "paid");
+    CHECK(page_has(shop.get_page(shop.author, ""), "Today: 1,500"));
+    CHECK(page_has(shop.get_page(shop.author, "/ledger?account=sales&currency=RUB"), "1,500"));
 
     const seller_fixture::fields refund{
         {"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "it was too dear"}};
-    CHECK(o.post_sales_form(o.author, path + "/refund", refund) == 303);
-    CHECK(o.post_sales_form(o.author, path + "/refund", refund) == 303); // a double click
-    CHECK(page_has(o.get_page(o.author, path), "data-waits"));           // the page follows the refund
-    CHECK(o.ledger_balance("sales") == "-100000");
-    CHECK(o.query_order_state(order) == "paid");
+    CHECK(shop.post_sales_form(shop.author, path + "/refund", refund) == 303);
+    CHECK(shop.post_sales_form(shop.author, path + "/refund", refund) == 303); // a double click
+    CHECK(page_has(shop.get_page(shop.author, path), "data-waits"));           // the page follows the refund
+    CHECK(shop.ledger_balance("sales") == "-100000");
+    CHECK(shop.query_order_state(order) == "paid");
     seller_fixture::fields too_much{
         {"once", seller_fixture::new_id()}, {"amount", "1500"}, {"reason", "again"}};
-    CHECK(o.post_sales_form(o.author, path + "/refund", too_much) == 422);
-    CHECK(page_has(o.last.text, "value=\"again\"")); // nobody types it twice
-    CHECK(o.last.text.find("data-from") == std::string::npos);
+    CHECK(shop.post_sales_form(shop.author, path + "/refund", too_much) == 422);
+    CHECK(page_has(shop.last.text, "value=\"again\"")); // nobody types it twice
+    CHECK(shop.last.text.find("data-from") == std::string::npos);
 
-    o.run_worker_until([&] { return o.query_value("select state from billing.refunds") == "stuck"; });
-    CHECK(page_has(o.get_page(o.author, ""), "must be refunded manually"));
-    o.sql("update billing.refunds set detail = 'insufficient_funds'");
+    shop.run_worker_until([&] { return shop.query_value("select state from billing.refunds") == "stuck"; });
+    CHECK(page_has(shop.get_page(shop.author, ""), "must be refunded manually"));
+    shop.sql("update billing.refunds set detail = 'insufficient_funds'");
     CHECK_THAT(
-        o.get_page(o.author, path), Catch::Contains("Your balance with the provider is too low.</p>") &&
-                                        Catch::Contains(">insufficient_funds<"));
-    CHECK(o.post_sales_form(o.author, path + "/returned",
+        shop.get_page(shop.author, path), Catch::Contains("Your balance with the provider is too low.</p>") &&
+                                              Catch::Contains(">insufficient_funds<"));
+    CHECK(shop.post_sales_form(shop.author, path + "/returned",
               {{"once", seller_fixture::new_id()},
-                  {"refund", o.query_value("select refund_id from billing.refunds")}, {"what", "sent"},
+                  {"refund", shop.query_value("select refund_id from billing.refunds")}, {"what", "sent"},
                   {"proof", "transfer 42"}}) == 303);
-    CHECK(o.ledger_balance("buyer") == "0");
+    CHECK(shop.ledger_balance("buyer") == "0");
 
-    const auto too_dear = o.add_order();
-    const auto doubled = o.add_payment(too_dear, "transfer");
-    o.poll_payment_once(doubled);
+    const auto too_dear = shop.add_order();
+    const auto doubled = shop.add_payment(too_dear, "transfer");
+    shop.poll_payment_once(doubled);
     const auto its_page = "/orders/" + base::to_string(too_dear);
-    CHECK(o.post_sales_form(o.author, its_page + "/mark-paid",
+    CHECK(shop.post_sales_form(shop.author, its_page + "/mark-paid",
               {{"once", seller_fixture::new_id()}, {"payment", base::to_string(doubled.payment_id)},
                   {"amount", "3000"}}) == 303);
-    auto reads_russian = o.author;
+    auto reads_russian = shop.author;
     reads_russian.language = "ru";
-    CHECK(page_has(o.get_page(reads_russian, its_page), "Заплатили больше, чем нужно"));
+    CHECK(page_has(shop.get_page(reads_russian, its_page), "Заплатили больше, чем нужно"));
 
-    const auto table = o.gateway.get(o.author, "/admin/sales/csv?from=2020-01-01&to=2090-01-01").text;
+    const auto table = shop.gateway.get(shop.author, "/admin/sales/csv?from=2020-01-01&to=2090-01-01").text;
     CHECK(page_has(table, ",1500.00,,RUB"));
     CHECK(page_has(table, ",,500.00,RUB"));
 
     // The 3,000 was a typing error.
     const std::string surplus = "select refund_id from billing.refunds where state = 'stuck'";
-    o.run_worker_until([&] { return o.query_value("select count(*) from (" + surplus + ") r") == "1"; });
-    CHECK_THAT(o.get_page(o.author, its_page), Catch::Contains("never arrived") && !Catch::Contains("Retry"));
-    CHECK(o.post_sales_form(o.author, its_page + "/returned",
-              {{"once", o.new_id()}, {"refund", o.query_value(surplus)}, {"what", "never_arrived"}}) == 303);
-    CHECK(page_has(o.get_page(o.author, its_page), "was recorded by mistake"));
-    CHECK(o.query_value("select count(*) from billing.outbox where body like '%by mistake%'") == "1");
-    CHECK(o.query_order_state(too_dear) == "paid");
-    CHECK(o.ledger_balance("provider") == "250000");
+    shop.run_worker_until(
+        [&] { return shop.query_value("select count(*) from (" + surplus + ") r") == "1"; });
+    CHECK_THAT(
+        shop.get_page(shop.author, its_page), Catch::Contains("never arrived") && !Catch::Contains("Retry"));
+    CHECK(shop.post_sales_form(shop.author, its_page + "/returned",
+              {{"once", shop.new_id()}, {"refund", shop.query_value(surplus)}, {"what", "never_arrived"}}) ==
+          303);
+    CHECK(page_has(shop.get_page(shop.author, its_page), "was recorded by mistake"));
+    CHECK(shop.query_value("select count(*) from billing.outbox where body like '%by mistake%'") == "1");
+    CHECK(shop.query_order_state(too_dear) == "paid");
+    CHECK(shop.ledger_balance("provider") == "250000");
 }
 
 TEST_CASE("the seller refunds the rest after a partial refund that revoked access", "[seller]")
@@ -476,77 +482,78 @@ TEST_CASE("a new product's form begins with the shop's usual currency, in every 
 
 TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below its warning", "[seller]")
 {
-    seller_fixture o;
-    const auto seller = base::to_string(o.seller);
-    o.sql("delete from billing.provider_accounts");
-    for (const auto& p : o.money.all_providers()) {
-        const auto page = o.get_page(o.author, "/payment-methods/" + std::string(p->name()));
+    seller_fixture shop;
+    const auto seller = base::to_string(shop.seller);
+    shop.sql("delete from billing.provider_accounts");
+    for (const auto& p : shop.money.all_providers()) {
+        const auto page = shop.get_page(shop.author, "/payment-methods/" + std::string(p->name()));
         CHECK(page_has(page, "><option value=\"\">Not selected</option>"));
         CHECK(page.find(" selected>") == page.npos);
     }
-    CHECK(o.post_sales_form(o.author, "/payment-methods/transfer",
+    CHECK(shop.post_sales_form(shop.author, "/payment-methods/transfer",
               {{"seller", seller}, {"details", "Card"}, {"receipts", ""}}) == 422);
-    CHECK(o.post_sales_form(o.author, "/payment-methods/stripe",
+    CHECK(shop.post_sales_form(shop.author, "/payment-methods/stripe",
               {{"seller", seller}, {"secret", "pk_test_key"}, {"receipts", "nobody"}}) == 422);
-    CHECK(o.post_sales_form(o.author, "/payment-methods/stripe",
+    CHECK(shop.post_sales_form(shop.author, "/payment-methods/stripe",
               {{"seller", seller}, {"secret", "sk_live_key "}, {"receipts", "nobody"}}) == 303);
 
     const seller_fixture::fields token{
         {"seller", seller}, {"secret", tests::fake_providers::crypto_token}, {"receipts", "nobody"}};
     const auto is_enabled = [&] {
-        return o.query_value(
+        return shop.query_value(
             "select is_enabled::text from billing.provider_accounts where provider = 'crypto_pay'");
     };
     for (int saves = 0; saves < 2; ++saves)
-        CHECK(o.post_sales_form(o.author, "/payment-methods/crypto_pay", token) == 303);
+        CHECK(shop.post_sales_form(shop.author, "/payment-methods/crypto_pay", token) == 303);
     CHECK(is_enabled() == "false");
-    CHECK(page_has(o.get_page(o.author, "/payment-methods/crypto_pay"), "Russian law prohibits"));
-    CHECK(o.post_sales_form(
-              o.author, "/payment-methods/crypto_pay/state", {{"seller", seller}, {"state", "on"}}) == 303);
-    CHECK(o.post_sales_form(o.author, "/payment-methods/crypto_pay", token) == 303);
+    CHECK(page_has(shop.get_page(shop.author, "/payment-methods/crypto_pay"), "Russian law prohibits"));
+    CHECK(shop.post_sales_form(shop.author, "/payment-methods/crypto_pay/state",
+              {{"seller", seller}, {"state", "on"}}) == 303);
+    CHECK(shop.post_sales_form(shop.author, "/payment-methods/crypto_pay", token) == 303);
     CHECK(is_enabled() == "true");
 }
 
 TEST_CASE("a seller is warned about a price or code outside a payment method's limits", "[seller]")
 {
-    seller_fixture o;
+    seller_fixture shop;
     const auto id = seller_fixture::new_id();
     for (const auto* price : {"0.50", "800000", "50"}) {
-        CHECK(o.post_product(id, {{"price-RUB", price}}) == 303);
-        CHECK((o.get_page(o.author, "/products/" + id).find("YooKassa accepts amounts from 1") ==
+        CHECK(shop.post_product(id, {{"price-RUB", price}}) == 303);
+        CHECK((shop.get_page(shop.author, "/products/" + id).find("YooKassa accepts amounts from 1") ==
                   std::string::npos) == (price == std::string("50")));
     }
-    o.sql(
+    shop.sql(
         "insert into billing.promo_codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
-    CHECK(page_has(o.get_page(o.author, "/codes"), "“All of it” cannot be purchased for 0.50"));
-    o.sql("update billing.promo_codes set percent = 100");
-    CHECK(o.get_page(o.author, "/codes").find("cannot be purchased") == std::string::npos);
+    CHECK(page_has(shop.get_page(shop.author, "/codes"), "“All of it” cannot be purchased for 0.50"));
+    shop.sql("update billing.promo_codes set percent = 100");
+    CHECK(shop.get_page(shop.author, "/codes").find("cannot be purchased") == std::string::npos);
 }
 
 TEST_CASE(
     "after a partial refund the forms offer what is left, and only the rejected form unfolds", "[seller]")
 {
-    seller_fixture o;
-    o.connect_provider("transfer", {{"details", "Card"}, {"receipts", "self_employed"}}, "");
-    const auto order = o.add_order();
-    const auto payment = o.add_payment(order, "transfer");
-    o.poll_payment_once(payment);
-    o.transact(
-        [&](db::transaction& tx) { confirm_bank_transfer(tx, o.clara, payment.payment_id, payment.amount); });
+    seller_fixture shop;
+    shop.connect_provider("transfer", {{"details", "Card"}, {"receipts", "self_employed"}}, "");
+    const auto order = shop.add_order();
+    const auto payment = shop.add_payment(order, "transfer");
+    shop.poll_payment_once(payment);
+    shop.transact([&](db::transaction& tx) {
+        confirm_bank_transfer(tx, shop.clara, payment.payment_id, payment.amount);
+    });
     const auto path = "/orders/" + base::to_string(order);
-    CHECK(o.post_sales_form(o.author, path + "/refund",
+    CHECK(shop.post_sales_form(shop.author, path + "/refund",
               {{"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", ""}}) == 303);
-    const auto page = o.get_page(o.author, path);
+    const auto page = shop.get_page(shop.author, path);
     CHECK(page_has(page, " started</div>"));
     CHECK(page_has(page, "Issue a receipt for 1,500"));
     CHECK(page.find("value=\"1500\"") == page.npos);
     CHECK(page.find("value=\"1000\"") != page.rfind("value=\"1000\"")); // in both forms
 
-    CHECK(o.post_sales_form(o.author, path + "/dispute",
+    CHECK(shop.post_sales_form(shop.author, path + "/dispute",
               {{"once", seller_fixture::new_id()}, {"what", "open"},
                   {"id", base::to_string(payment.payment_id)}, {"amount", "1200"}, {"note", "letter 12"}}) ==
           422);
-    const auto& again = o.last.text;
+    const auto& again = shop.last.text;
     CHECK(again.find("<details open>") == again.rfind("<details"));
     for (const auto* text : {"remaining balance of this payment", "value=\"1200\"", "value=\"letter 12\""})
         CHECK(page_has(again, text));
@@ -554,19 +561,19 @@ TEST_CASE(
 
 TEST_CASE("shop staff are notified of each paid order, or get an evening digest", "[seller]")
 {
-    seller_fixture o;
+    seller_fixture shop;
     const auto notified = [&] {
-        return o.query_value("select count(*) from billing.outbox where body like '%\"sale%'");
+        return shop.query_value("select count(*) from billing.outbox where body like '%\"sale%'");
     };
-    const auto wants = [&](const std::string& how) {
-        CHECK(o.post_sales_form(o.author, "/notifications",
-                  {{"seller", base::to_string(o.seller)}, {"notifications", how}}) == 303);
+    const auto wants = [&](const std::string& frequency) {
+        CHECK(shop.post_sales_form(shop.author, "/notifications",
+                  {{"seller", base::to_string(shop.seller)}, {"notifications", frequency}}) == 303);
     };
     const auto pays = [&] {
-        const auto order = o.add_order();
-        const auto payment = o.add_payment(order, "transfer");
-        o.poll_payment_once(payment);
-        CHECK(o.post_sales_form(o.author, "/orders/" + base::to_string(order) + "/mark-paid",
+        const auto order = shop.add_order();
+        const auto payment = shop.add_payment(order, "transfer");
+        shop.poll_payment_once(payment);
+        CHECK(shop.post_sales_form(shop.author, "/orders/" + base::to_string(order) + "/mark-paid",
                   {{"once", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
                       {"amount", "1500"}}) == 303);
     };
@@ -578,43 +585,45 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
     wants("daily");
     pays();
     CHECK(notified() == "1");
-    o.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
-    o.transact(send_daily_sales_digests);
-    o.transact(send_daily_sales_digests); // the evening is over
+    shop.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
+    shop.transact(send_daily_sales_digests);
+    shop.transact(send_daily_sales_digests); // the evening is over
     CHECK(notified() == "2");
-    o.sql("delete from accounts.user_roles"); // they are no author any more
-    o.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
-    o.transact(send_daily_sales_digests);
+    shop.sql("delete from accounts.user_roles"); // they are no author any more
+    shop.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
+    shop.transact(send_daily_sales_digests);
     CHECK(notified() == "2");
 }
 
 TEST_CASE("free orders reach shop staff in one evening digest", "[seller]")
 {
-    seller_fixture o;
+    seller_fixture shop;
     const std::string frequency = GENERATE("each", "daily");
-    o.transact(
-        [&](db::transaction& tx) { set_notification_frequency(tx, o.seller, o.author.user_id, frequency); });
-    o.sql("update billing.prices set amount = 0");
-    o.add_order();
-    o.add_order();
+    shop.transact([&](db::transaction& tx) {
+        set_notification_frequency(tx, shop.seller, shop.author.user_id, frequency);
+    });
+    shop.sql("update billing.prices set amount = 0");
+    shop.add_order();
+    shop.add_order();
     const std::string notifications = " from billing.outbox where body like '%\"sale%'";
-    CHECK(o.query_value("select count(*)" + notifications) == "0");
-    o.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
-    o.transact(send_daily_sales_digests);
-    o.transact(send_daily_sales_digests);
-    REQUIRE(o.query_value("select count(*)" + notifications) == "1");
-    CHECK_THAT(o.query_value("select body" + notifications),
+    CHECK(shop.query_value("select count(*)" + notifications) == "0");
+    shop.sql("update billing.sale_notification_settings set notified_until = now() - interval '1 day'");
+    shop.transact(send_daily_sales_digests);
+    shop.transact(send_daily_sales_digests);
+    REQUIRE(shop.query_value("select count(*)" + notifications) == "1");
+    CHECK_THAT(shop.query_value("select body" + notifications),
         Catch::Contains("Free orders today") && Catch::Contains(R"("orders":"2")"));
 }
 
 TEST_CASE("the seller API's responses match openapi.yaml", "[seller]")
 {
-    seller_fixture o;
+    seller_fixture shop;
     const testkit::openapi api("services/billing/openapi.yaml");
     const auto call = [&](const std::string& method, const std::string& route, std::string path, int status,
-                          const nlohmann::json& sent = nullptr) {
+                          const nlohmann::json& request_body = nullptr) {
         INFO(method + " " + path);
-        const auto response = o.gateway.call(o.author, method, path, sent.is_null() ? "" : sent.dump());
+        const auto response =
+            shop.gateway.call(shop.author, method, path, request_body.is_null() ? "" : request_body.dump());
         CHECK(response.status == status);
         auto body = nlohmann::json::parse(response.text);
         CHECK(api.validate_response(method, route, response.status, body) == "");
@@ -643,89 +652,94 @@ TEST_CASE("the seller API's responses match openapi.yaml", "[seller]")
     CHECK(call("GET", "/v1/orders", "/v1/orders?q=egor", 200)["orders"].size() == 1);
     const std::string largest = "9223372036854775807";
     CHECK(call("GET", "/v1/orders", "/v1/orders?cursor=" + largest, 200)["orders"].size() == 1);
-    CHECK(o.gateway.get(o.author, "/admin/sales/orders?before=" + largest).status == 200);
+    CHECK(shop.gateway.get(shop.author, "/admin/sales/orders?before=" + largest).status == 200);
     CHECK(call("POST", "/v1/orders/{order_id}/refund", order + "/refund", 200,
               {{"amount", "0"}, {"reason", "a mistake"}})["state"] == "refunded");
     call("GET", "/v1/ledger", "/v1/ledger", 200);
-    CHECK(o.gateway.call(o.egor, "GET", order).status == 404);
+    CHECK(shop.gateway.call(shop.egor, "GET", order).status == 404);
 }
 
 TEST_CASE("an uploaded image is re-encoded as JPEG, and a broken one changes nothing", "[seller]")
 {
-    seller_fixture s;
-    const auto uploads = [&](const site::visitor& who, const std::string& field, const std::string& file) {
+    seller_fixture shop;
+    const auto uploads = [&](const site::visitor& viewer, const std::string& field, const std::string& file) {
         const auto part = [](const std::string& name, const std::string& content) {
             return "--cut\r\nContent-Disposition: form-data; name=\"" + name + "\"\r\n\r\n" + content +
                    "\r\n";
         };
-        return s.gateway.call(who, "POST", "/admin/sales/products/" + base::to_string(s.product) + "/page",
-            part("csrf", who.csrf) + part("trailer", "") + part("teacher", "") + part("teacher_bio", "") +
+        return shop.gateway.call(viewer, "POST",
+            "/admin/sales/products/" + base::to_string(shop.product) + "/page",
+            part("csrf", viewer.csrf) + part("trailer", "") + part("teacher", "") + part("teacher_bio", "") +
                 part("questions", "") + part(field, file) + "--cut--\r\n",
             {{"Content-Type", "multipart/form-data; boundary=cut"}});
     };
     const auto stored = [&] {
-        return s.query_value(
+        return shop.query_value(
             "select coalesce(max(encode(substr(jpeg, 1, 2), 'hex')), '') from billing.product_pictures");
     };
     const auto dot = base::from_base64(
         "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGNgYGAAAAAEAAH2FzhVAAAAAElFTkSuQmCC")
                          .value();
-    CHECK(uploads(s.egor, "cover", dot).status >= 403);
-    CHECK_THAT(uploads(s.author, "cover", "<svg>").text, Catch::Contains("SVG files are not supported"));
+    CHECK(uploads(shop.egor, "cover", dot).status >= 403);
+    CHECK_THAT(uploads(shop.author, "cover", "<svg>").text, Catch::Contains("SVG files are not supported"));
     CHECK(stored().empty());
-    CHECK(uploads(s.author, "cover", dot).status == 303);
+    CHECK(uploads(shop.author, "cover", dot).status == 303);
     CHECK(stored() == "ffd8");
-    CHECK(uploads(s.author, "remove-cover", "on").status == 303);
+    CHECK(uploads(shop.author, "remove-cover", "on").status == 303);
     CHECK(stored().empty());
 }
 
 TEST_CASE("a team member sells in the owner's shop, and gives away only what their permissions allow",
     "[seller][team]")
 {
-    seller_fixture o;
-    const auto shop = base::to_string(o.seller), sold = base::to_string(o.product);
-    const auto member = testkit::team_member(o, 5, {"sales"});
+    seller_fixture fixture;
+    const auto shop = base::to_string(fixture.seller), sold = base::to_string(fixture.product);
+    const auto member = testkit::team_member(fixture, 5, {"sales"});
     const auto with = [&](const std::string& permission) {
-        return testkit::team_member(o, 5, {"sales", permission});
+        return testkit::team_member(fixture, 5, {"sales", permission});
     };
-    const auto api = [&](const site::visitor& who, const std::string& method, const std::string& path,
+    const auto api = [&](const site::visitor& viewer, const std::string& method, const std::string& path,
                          const std::string& body = "") {
-        o.last = o.gateway.call(who, method, path, body);
-        return o.last.status;
+        fixture.last = fixture.gateway.call(viewer, method, path, body);
+        return fixture.last.status;
     };
     const auto lacks = [&](const std::string& path, std::initializer_list<std::string_view> texts) {
-        const auto page = o.get_page(member, path);
+        const auto page = fixture.get_page(member, path);
         for (const auto text : texts)
             CHECK_THAT(page, !Catch::Contains(std::string(text)));
     };
 
-    CHECK(page_has(o.get_page(member, ""), "team member of the shop “School”"));
-    CHECK(page_has(o.get_page(member, "/new-product"), "team member of the shop “School”"));
+    CHECK(page_has(fixture.get_page(member, ""), "team member of the shop “School”"));
+    CHECK(page_has(fixture.get_page(member, "/new-product"), "team member of the shop “School”"));
     lacks("", {"/payment-methods", "/terms", "/csv", "/admin/sales/shop", "seller=new"});
-    CHECK(o.post_sales_form(member, "",
-              {{"once", o.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-5", "on"}}) == 404);
+    CHECK(fixture.post_sales_form(member, "",
+              {{"once", fixture.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-5", "on"}}) == 404);
 
     // Egor is let in to the owners' routes as an author, and is a member here.
-    auto egor = o.egor;
+    auto egor = fixture.egor;
     egor.teams[5] = {slices::grantable_rights.begin(), slices::grantable_rights.end()};
     for (const auto* page : {"/payment-methods", "/payment-methods/yookassa", "/terms"})
-        CHECK(o.gateway.get(egor, "/admin/sales" + std::string(page) + "?seller=" + shop).status == 403);
-    CHECK(o.post_sales_form(egor, "/shop", {{"seller", shop}, {"name", "Mine"}, {"contact", "me"}}) == 403);
-    CHECK(page_has(o.get_page(egor, ""), "seller=new"));
-    CHECK_THAT(o.get_page(egor, "?seller=new"), Catch::Contains("course-6") && !Catch::Contains("course-5"));
-    CHECK(o.post_sales_form(egor, "",
-              {{"once", o.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-6", "on"}}) == 303);
-    CHECK_THAT(o.get_page(egor, ""),
+        CHECK(
+            fixture.gateway.get(egor, "/admin/sales" + std::string(page) + "?seller=" + shop).status == 403);
+    CHECK(fixture.post_sales_form(egor, "/shop", {{"seller", shop}, {"name", "Mine"}, {"contact", "me"}}) ==
+          403);
+    CHECK(page_has(fixture.get_page(egor, ""), "seller=new"));
+    CHECK_THAT(
+        fixture.get_page(egor, "?seller=new"), Catch::Contains("course-6") && !Catch::Contains("course-5"));
+    CHECK(fixture.post_sales_form(egor, "",
+              {{"once", fixture.new_id()}, {"name", "Mine"}, {"contact", "me"}, {"course-6", "on"}}) == 303);
+    CHECK_THAT(fixture.get_page(egor, ""),
         Catch::Contains("?seller=" + shop) && !Catch::Contains("team member of the shop"));
 
-    const auto code_id = o.new_id();
-    const auto code = [&](const site::visitor& who, const std::string& amount_off, const std::string& in) {
-        return o.post_sales_form(who, "/codes/" + code_id,
-            {{"seller", shop}, {"code", "SECRET"}, {"amount_off", amount_off}, {"in", in}, {"product", ""},
+    const auto code_id = fixture.new_id();
+    const auto code = [&](const site::visitor& viewer, const std::string& amount_off,
+                          const std::string& unit) {
+        return fixture.post_sales_form(viewer, "/codes/" + code_id,
+            {{"seller", shop}, {"code", "SECRET"}, {"amount_off", amount_off}, {"in", unit}, {"product", ""},
                 {"max_redemptions", ""}, {"max_per_person", "1"}, {"until", ""}});
     };
-    const auto price = [&](const site::visitor& who, const std::string& roubles) {
-        return o.post_sales_form(who, "/products/" + sold,
+    const auto price = [&](const site::visitor& viewer, const std::string& roubles) {
+        return fixture.post_sales_form(viewer, "/products/" + sold,
             {{"seller", shop}, {"title", "Algebra"}, {"description", ""}, {"term", "forever"},
                 {"price-RUB", roubles}, {"content-5.0.0", "on"}});
     };
@@ -737,86 +751,92 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     CHECK(code(member, "751", "RUB") == 422);
     CHECK(code(member, "750", "RUB") == 303);
     CHECK(price(member, "1400") == 422);
-    CHECK(o.query_value("select amount from billing.prices") == "150000");
-    CHECK(api(member, "PUT", "/v1/promo-codes/" + o.new_id(), R"({"code": "ALL", "percent": 100})") == 400);
+    CHECK(fixture.query_value("select amount from billing.prices") == "150000");
+    CHECK(api(member, "PUT", "/v1/promo-codes/" + fixture.new_id(), R"({"code": "ALL", "percent": 100})") ==
+          400);
     CHECK(
         api(member, "PUT", "/v1/products/" + sold,
             R"({"title": "A", "contents": [{"course_id": 5}], "prices": [{"currency": "RUB", "amount": "800"}]})") ==
         400);
-    CHECK(page_has(o.last.text, "more than 50%"));
+    CHECK(page_has(fixture.last.text, "more than 50%"));
     CHECK(code(with("large_codes"), "90", "percent") == 303);
     lacks("/codes", {"SECRET"});
     CHECK(api(member, "GET", "/v1/promo-codes") == 200);
-    CHECK(o.last.text == R"({"codes":[]})");
+    CHECK(fixture.last.text == R"({"codes":[]})");
 
-    const auto order_id = o.add_order();
+    const auto order_id = fixture.add_order();
     const auto order = "/orders/" + base::to_string(order_id);
-    const auto payment = o.add_payment(order_id, "transfer");
-    o.poll_payment_once(payment);
+    const auto payment = fixture.add_payment(order_id, "transfer");
+    fixture.poll_payment_once(payment);
     lacks(order, {"/mark-paid", "/admin/new-message"});
-    CHECK(page_has(o.get_page(member, order), "/admin/students/")); // there the member sees only the orders
-    const auto arrived = [&](const site::visitor& who, const std::string& amount) {
-        return o.post_sales_form(who, order + "/mark-paid",
-            {{"once", o.new_id()}, {"payment", base::to_string(payment.payment_id)}, {"amount", amount}});
+    CHECK(page_has(
+        fixture.get_page(member, order), "/admin/students/")); // there the member sees only the orders
+    const auto arrived = [&](const site::visitor& viewer, const std::string& amount) {
+        return fixture.post_sales_form(viewer, order + "/mark-paid",
+            {{"once", fixture.new_id()}, {"payment", base::to_string(payment.payment_id)},
+                {"amount", amount}});
     };
     CHECK(arrived(member, "1500") == 403);
     CHECK(arrived(with("free_access"), "1500") == 303);
-    o.sql("update billing.orders set full_price = 10 * total, code_id = '" + code_id + "'");
+    fixture.sql("update billing.orders set full_price = 10 * total, code_id = '" + code_id + "'");
     lacks(order, {"/refund", "/dispute", "SECRET"});
-    CHECK(page_has(o.get_page(with("large_codes"), order), "SECRET"));
-    const seller_fixture::fields refund{{"once", o.new_id()}, {"amount", "100"}, {"reason", "requested"}};
-    CHECK(o.post_sales_form(member, order + "/refund", refund) == 403);
+    CHECK(page_has(fixture.get_page(with("large_codes"), order), "SECRET"));
+    const seller_fixture::fields refund{
+        {"once", fixture.new_id()}, {"amount", "100"}, {"reason", "requested"}};
+    CHECK(fixture.post_sales_form(member, order + "/refund", refund) == 403);
     CHECK(
         api(member, "POST", "/v1" + order + "/refund", R"({"amount": "100", "reason": "requested"})") == 403);
-    CHECK(o.post_sales_form(testkit::team_member(o, 5, {"refunds"}), order + "/refund", refund) == 404);
-    CHECK(o.post_sales_form(with("refunds"), order + "/refund", refund) == 303);
+    CHECK(fixture.post_sales_form(testkit::team_member(fixture, 5, {"refunds"}), order + "/refund", refund) ==
+          404);
+    CHECK(fixture.post_sales_form(with("refunds"), order + "/refund", refund) == 303);
 
     const auto gift = R"({"email": "egor@example.org", "product_id": ")" + sold + "\"}";
     lacks("/orders", {"Grant a product"});
     CHECK(api(member, "POST", "/v1/orders", gift) == 403);
     CHECK(api(with("free_access"), "POST", "/v1/orders", gift) == 201);
-    o.sql("update billing.seller_courses set purchase_required_since = now()");
+    fixture.sql("update billing.seller_courses set purchase_required_since = now()");
     lacks("/products", {"for_buyers"});
-    CHECK(o.post_sales_form(member, "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) == 403);
-    CHECK(o.post_sales_form(with("free_access"), "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) ==
-          303);
+    CHECK(fixture.post_sales_form(member, "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) == 403);
+    CHECK(fixture.post_sales_form(
+              with("free_access"), "/courses/5", {{"seller", shop}, {"for_buyers", "no"}}) == 303);
     for (const auto* table : {"/admin/sales/csv", "/v1/ledger"}) {
         CHECK(api(member, "GET", table) == 403);
         CHECK(api(with("exports"), "GET", table) == 200);
     }
 
-    CHECK(o.post_sales_form(member, "/notifications", {{"seller", shop}, {"notifications", "each"}}) == 303);
+    CHECK(fixture.post_sales_form(member, "/notifications", {{"seller", shop}, {"notifications", "each"}}) ==
+          303);
     const auto notified = [&] {
-        o.transact([&](db::transaction& tx) { notify_staff_of_order(tx, order_id, {}); });
-        return o.query_value("select count(*) from billing.outbox where body like '%" +
-                             base::to_string(member.user_id) +
-                             "%sale/%'"
-                             " or body like '%sale/%" +
-                             base::to_string(member.user_id) + "%'");
+        fixture.transact([&](db::transaction& tx) { notify_staff_of_order(tx, order_id, {}); });
+        return fixture.query_value("select count(*) from billing.outbox where body like '%" +
+                                   base::to_string(member.user_id) +
+                                   "%sale/%'"
+                                   " or body like '%sale/%" +
+                                   base::to_string(member.user_id) + "%'");
     };
     CHECK(notified() == "1");
-    o.sql("delete from accounts.team_members");
+    fixture.sql("delete from accounts.team_members");
     CHECK(notified() == "1");
 }
 
 TEST_CASE("without a cash register at YooKassa the seller is reminded of each receipt", "[seller][receipts]")
 {
     const bool is_self_employed = GENERATE(true, false);
-    seller_fixture o;
-    o.fake_api.shop["fiscalization_enabled"] = false;
-    o.connect_provider("yookassa",
+    seller_fixture shop;
+    shop.fake_api.shop["fiscalization_enabled"] = false;
+    shop.connect_provider("yookassa",
         {{"shop_id", "100500"}, {"tax_system", is_self_employed ? "self_employed" : "2"}, {"vat_code", "1"}},
         "");
-    const auto order = o.add_order();
-    o.fake_api.simulate_payment(o.begin_payment(order, "yookassa"));
-    o.poll_payments();
+    const auto order = shop.add_order();
+    shop.fake_api.simulate_payment(shop.begin_payment(order, "yookassa"));
+    shop.poll_payments();
     const auto path = "/orders/" + base::to_string(order);
-    CHECK(o.post_sales_form(o.author, path + "/refund",
+    CHECK(shop.post_sales_form(shop.author, path + "/refund",
               {{"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
-    o.poll_payments();
-    REQUIRE(o.fake_api.refunds.size() == 1);
-    CHECK(o.fake_api.refunds.begin()->second.at("receipt_was").is_null());
-    const auto page = o.get_page(o.author, path);
+    shop.poll_payments();
+    REQUIRE(shop.fake_api.refunds.size() == 1);
+    CHECK(shop.fake_api.refunds.begin()->second.at("receipt_was").is_null());
+    const auto page = shop.get_page(shop.author, path);
     for (const auto* text : {"in the “My Tax” app and send it", "Correct the receipt in the “My Tax” app"})
         CHECK((page.find(text) != page.npos) == is_self_employed);
     for (const auto* text :
@@ -828,71 +848,73 @@ TEST_CASE("the seller learns of a receipt that fails after the money has moved",
 {
     const std::string outcome = GENERATE("succeeded", "canceled", "pending");
     CAPTURE(outcome);
-    seller_fixture o;
-    const auto order = o.add_order();
-    const auto object = o.begin_payment(order, "yookassa");
-    o.fake_api.payments.at(object)["receipt_registration"] = "pending";
-    o.fake_api.simulate_payment(object);
-    o.poll_payments();
+    seller_fixture shop;
+    const auto order = shop.add_order();
+    const auto object = shop.begin_payment(order, "yookassa");
+    shop.fake_api.payments.at(object)["receipt_registration"] = "pending";
+    shop.fake_api.simulate_payment(object);
+    shop.poll_payments();
     const auto path = "/orders/" + base::to_string(order);
-    CHECK(o.post_sales_form(o.author, path + "/refund",
+    CHECK(shop.post_sales_form(shop.author, path + "/refund",
               {{"once", seller_fixture::new_id()}, {"amount", "500"}, {"reason", "late"}}) == 303);
-    o.poll_payments();
+    shop.poll_payments();
     const auto pending = [&] {
-        return o.query_value("select count(*) from billing.missing_receipts where status = 'pending'");
+        return shop.query_value("select count(*) from billing.missing_receipts where status = 'pending'");
     };
     REQUIRE(pending() == "2");
-    CHECK(o.get_page(o.author, path).find("could not register") == std::string::npos);
+    CHECK(shop.get_page(shop.author, path).find("could not register") == std::string::npos);
 
     // One worker crashes after it has taken the checks, and the calls of the next one fail.
     const std::string hurry = "update billing.missing_receipts set check_at = now()";
-    o.sql(hurry);
-    CHECK(o.transact([&](db::transaction& tx) { return claim_receipt_checks(tx, o.keys, 10); }).size() == 2);
-    o.sql(hurry);
-    o.fake_api.silent_calls = 2;
-    o.run_worker_until([&] { return o.fake_api.silent_calls == 0; });
+    shop.sql(hurry);
+    CHECK(
+        shop.transact([&](db::transaction& tx) { return claim_receipt_checks(tx, shop.keys, 10); }).size() ==
+        2);
+    shop.sql(hurry);
+    shop.fake_api.silent_calls = 2;
+    shop.run_worker_until([&] { return shop.fake_api.silent_calls == 0; });
     CHECK(pending() == "2");
 
-    o.fake_api.payments.at(object)["receipt_registration"] = outcome;
-    o.fake_api.refunds.begin()->second["receipt_registration"] = outcome;
-    o.sql(hurry + (outcome == "pending" ? ", since = now() - interval '73 hours'" : ""));
-    o.run_worker_until([&] { return pending() == "0"; });
-    const auto page = o.get_page(o.author, path);
+    shop.fake_api.payments.at(object)["receipt_registration"] = outcome;
+    shop.fake_api.refunds.begin()->second["receipt_registration"] = outcome;
+    shop.sql(hurry + (outcome == "pending" ? ", since = now() - interval '73 hours'" : ""));
+    shop.run_worker_until([&] { return pending() == "0"; });
+    const auto page = shop.get_page(shop.author, path);
     for (const auto* text : {"could not register", "Issue the 1,500", "payment receipt manually",
              "Issue the 500", "refund receipt manually"})
         CHECK((page.find(text) == page.npos) == (outcome == "succeeded"));
-    CHECK(o.query_value("select count(*) from billing.v_today where kind = 'failed_receipts'") ==
+    CHECK(shop.query_value("select count(*) from billing.v_today where kind = 'failed_receipts'") ==
           (outcome == "succeeded" ? "0" : "2"));
 }
 
 TEST_CASE("a transferred course keeps its paywall, and brings its new author nothing of the former shop",
     "[lifecycle]")
 {
-    seller_fixture o;
-    const auto sold = o.add_order();
-    o.add_payment(sold, "transfer");
-    o.sql(
+    seller_fixture shop;
+    const auto sold = shop.add_order();
+    shop.add_payment(sold, "transfer");
+    shop.sql(
         R"(update billing.products set state = 'withdrawn'; update billing.seller_courses set purchase_required_since = now();
     insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at)
     select order_id, payment_id, now(), now() from billing.payments limit 1)");
-    CHECK(o.query_value("select course_id || reason from catalog.v_transfer_obstacles") == "5renewing");
-    o.sql(
+    CHECK(shop.query_value("select course_id || reason from catalog.v_transfer_obstacles") == "5renewing");
+    shop.sql(
         "delete from billing.subscriptions; update catalog.courses set transferred_at = now() where course_id = 5;"
         "update accounts.user_roles set course_id = 5");
-    o.egor.authors_of = {5};
-    auto admin = o.author;
+    shop.egor.authors_of = {5};
+    auto admin = shop.author;
     admin.roles = {"admin"};
     const auto path = "/admin/sales/orders/" + base::to_string(sold);
-    CHECK(o.gateway.get(o.egor, path).status == 404);
-    CHECK(o.gateway.get(admin, path).status == 200);
+    CHECK(shop.gateway.get(shop.egor, path).status == 404);
+    CHECK(shop.gateway.get(admin, path).status == 200);
     CHECK(
-        o.query_value(
+        shop.query_value(
             "select count(*) from accounts.users, billing.sellers where billing.can_manage_shop(id, seller_id, '{sales}')") ==
         "0");
 
-    CHECK(o.post_sales_form(o.egor, "",
-              {{"once", o.new_id()}, {"name", "Egor"}, {"contact", "@egor"}, {"course-5", "on"}}) == 303);
-    CHECK(o.query_value("select name from billing.v_seller_names where course_id = 5") == "Egor");
-    CHECK(o.gateway.get(o.egor, path).status == 404);
-    CHECK(o.query_value("select course_id from billing.v_reserved_courses") == "5");
+    CHECK(shop.post_sales_form(shop.egor, "",
+              {{"once", shop.new_id()}, {"name", "Egor"}, {"contact", "@egor"}, {"course-5", "on"}}) == 303);
+    CHECK(shop.query_value("select name from billing.v_seller_names where course_id = 5") == "Egor");
+    CHECK(shop.gateway.get(shop.egor, path).status == 404);
+    CHECK(shop.query_value("select course_id from billing.v_reserved_courses") == "5");
 }

@@ -18,7 +18,7 @@ namespace coursegate::billing::tests {
 inline site::actor staff_actor()
 {
     site::actor out;
-    out.who = "user/clara";
+    out.principal = "user/clara";
     return out;
 }
 

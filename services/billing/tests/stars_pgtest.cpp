@@ -30,74 +30,75 @@ struct stars_fixture : payments_fixture
             base::to_string(out.payment_id) + "', 'https://t.me/$x', '')");
         return out;
     }
-    void deliver_paid_event(const payment& p, const std::string& charge)
+    void deliver_paid_event(const payment& invoice, const std::string& charge)
     {
-        const events::stars_paid event{p.payment_id, charge, 250};
+        const events::stars_paid event{invoice.payment_id, charge, 250};
         transact([&](db::transaction& tx) { record_star_charge(tx, event, {}); });
     }
-    void pay_invoice(const payment& p, const std::string& charge)
+    void pay_invoice(const payment& invoice, const std::string& charge)
     {
         sql("insert into telegram.star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at) values ('" +
-            charge + "', 'main', 7, '" + base::to_string(p.payment_id) + "', 250, clock_timestamp())");
-        deliver_paid_event(p, charge);
+            charge + "', 'main', 7, '" + base::to_string(invoice.payment_id) + "', 250, clock_timestamp())");
+        deliver_paid_event(invoice, charge);
     }
 };
 
 // The bot's events arrive late, twice, in any order, and for unpaid charges.
 void deliver_random_star_events(int event_count)
 {
-    stars_fixture t;
-    t.connect_provider("stars", {{"receipts", "nobody"}}, "");
-    std::vector<payment> asked;
+    stars_fixture shop;
+    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    std::vector<payment> invoices;
     for (int i = 0; i < event_count / 10; ++i)
-        asked.push_back(t.create_invoice());
-    testkit::run(t.loop, [&] { return t.money.start(); });
+        invoices.push_back(shop.create_invoice());
+    testkit::run(shop.loop, [&] { return shop.money.start(); });
     std::mt19937 dice(20261221);
     std::size_t paid = 0; // the first ones are
     for (int i = 0; i < event_count; ++i) {
-        const auto n = dice() % asked.size();
-        if (dice() % 4 == 0 && paid < asked.size() / 2) {
-            t.pay_invoice(asked[paid], std::to_string(paid));
+        const auto index = dice() % invoices.size();
+        if (dice() % 4 == 0 && paid < invoices.size() / 2) {
+            shop.pay_invoice(invoices[paid], std::to_string(paid));
             ++paid;
         }
-        t.deliver_paid_event(asked[n], std::to_string(n));
+        shop.deliver_paid_event(invoices[index], std::to_string(index));
     }
     const auto expected = std::to_string(paid);
-    t.run_worker_until([&] {
-        return t.query_value("select count(*) from billing.orders where state = 'paid'") == expected;
+    shop.run_worker_until([&] {
+        return shop.query_value("select count(*) from billing.orders where state = 'paid'") == expected;
     });
-    t.poll_payments();
-    CHECK(t.query_value("select count(*) from billing.orders where state = 'paid'") == expected);
-    CHECK(t.ledger_balance("provider", "XTR") == std::to_string(250 * paid));
-    CHECK(t.ledger_balance("buyer", "XTR") == "0");
+    shop.poll_payments();
+    CHECK(shop.query_value("select count(*) from billing.orders where state = 'paid'") == expected);
+    CHECK(shop.ledger_balance("provider", "XTR") == std::to_string(250 * paid));
+    CHECK(shop.ledger_balance("buyer", "XTR") == "0");
 }
 
 } // namespace
 
 TEST_CASE("a Stars invoice that is paid twice grants access, and the second payment is refunded")
 {
-    stars_fixture t;
-    t.connect_provider("stars", {{"receipts", "nobody"}}, "");
-    const auto p = t.create_invoice();
-    t.poll_payment_once(p);
-    CHECK(t.query_value("select pay_url from billing.payments") == "https://t.me/$x");
+    stars_fixture shop;
+    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    const auto invoice = shop.create_invoice();
+    shop.poll_payment_once(invoice);
+    CHECK(shop.query_value("select pay_url from billing.payments") == "https://t.me/$x");
 
-    t.pay_invoice(p, "first");
-    t.pay_invoice(p, "second");
-    t.run_worker_until([&] {
-        return t.query_order_state(p.order_id) == "paid" &&
-               t.query_value("select count(*) from billing.outbox where type = 'stars_refund_requested'") ==
-                   "1";
+    shop.pay_invoice(invoice, "first");
+    shop.pay_invoice(invoice, "second");
+    shop.run_worker_until([&] {
+        return shop.query_order_state(invoice.order_id) == "paid" &&
+               shop.query_value(
+                   "select count(*) from billing.outbox where type = 'stars_refund_requested'") == "1";
     });
-    CHECK(t.ledger_balance("provider", "XTR") == "500");
+    CHECK(shop.ledger_balance("provider", "XTR") == "500");
 
-    t.sql(
+    shop.sql(
         "update telegram.star_payments set returned_at = now() where charge_id = (select p.provider_object_id from billing.payments p"
         " join billing.refunds using (payment_id))");
-    t.transact([&](db::transaction& tx) { schedule_stars_poll(tx, p.payment_id); });
-    t.run_worker_until([&] { return t.query_value("select state from billing.refunds") == "returned"; });
-    CHECK(t.query_order_state(p.order_id) == "paid");
-    CHECK(t.ledger_balance("provider", "XTR") == "250");
+    shop.transact([&](db::transaction& tx) { schedule_stars_poll(tx, invoice.payment_id); });
+    shop.run_worker_until(
+        [&] { return shop.query_value("select state from billing.refunds") == "returned"; });
+    CHECK(shop.query_order_state(invoice.order_id) == "paid");
+    CHECK(shop.ledger_balance("provider", "XTR") == "250");
 }
 
 TEST_CASE("Stars are refunded only in full, and parts that are stuck leave together")
@@ -135,34 +136,34 @@ TEST_CASE("Stars are refunded only in full, and parts that are stuck leave toget
 
 TEST_CASE("an external refund of Stars closes the order")
 {
-    stars_fixture t;
-    t.connect_provider("stars", {{"receipts", "nobody"}}, "");
-    const auto received = t.create_invoice(), unrouted = t.create_invoice();
-    t.pay_invoice(received, "first");
-    t.pay_invoice(unrouted, "second");
-    t.poll_payments();
-    t.sql("update telegram.star_payments set returned_at = now()");
-    t.transact([&](db::transaction& tx) { schedule_stars_poll(tx, received.payment_id); });
-    t.run_worker_until([&] { return t.query_order_state(received.order_id) == "refunded"; });
-    CHECK(t.query_order_state(unrouted.order_id) == "paid");
-    t.sql("update telegram.star_payments set paid_at = now() - interval '10 days'");
-    t.reconcile_payments();
-    CHECK(t.query_order_state(unrouted.order_id) == "refunded");
-    CHECK(t.ledger_balance("provider", "XTR") == "0");
+    stars_fixture shop;
+    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    const auto received = shop.create_invoice(), unrouted = shop.create_invoice();
+    shop.pay_invoice(received, "first");
+    shop.pay_invoice(unrouted, "second");
+    shop.poll_payments();
+    shop.sql("update telegram.star_payments set returned_at = now()");
+    shop.transact([&](db::transaction& tx) { schedule_stars_poll(tx, received.payment_id); });
+    shop.run_worker_until([&] { return shop.query_order_state(received.order_id) == "refunded"; });
+    CHECK(shop.query_order_state(unrouted.order_id) == "paid");
+    shop.sql("update telegram.star_payments set paid_at = now() - interval '10 days'");
+    shop.reconcile_payments();
+    CHECK(shop.query_order_state(unrouted.order_id) == "refunded");
+    CHECK(shop.ledger_balance("provider", "XTR") == "0");
 }
 
 TEST_CASE("Stars require a bot that serves only one seller's courses")
 {
-    stars_fixture t;
-    t.sql(
+    stars_fixture shop;
+    shop.sql(
         "insert into billing.sellers (seller_id, name) values ('0197a1b2-7088-7008-8033-100000000000', 'Other');"
         "insert into billing.seller_courses (course_id, seller_id) values (6, '0197a1b2-7088-7008-8033-100000000000')");
     const nlohmann::json settings{{"receipts", "nobody"}};
-    CHECK_THROWS_WITH(t.connect_provider("stars", settings, ""), Catch::Contains("your own bot"));
-    t.sql("update telegram.bots set courses = '{5}'");
-    t.connect_provider("stars", settings, "");
-    CHECK(t.query_value("select is_enabled::text from billing.provider_accounts where provider = 'stars'") ==
-          "true");
+    CHECK_THROWS_WITH(shop.connect_provider("stars", settings, ""), Catch::Contains("your own bot"));
+    shop.sql("update telegram.bots set courses = '{5}'");
+    shop.connect_provider("stars", settings, "");
+    CHECK(shop.query_value(
+              "select is_enabled::text from billing.provider_accounts where provider = 'stars'") == "true");
 }
 
 TEST_CASE("Stars: one credit for each charge, and none for others", "[notifications]")
@@ -177,32 +178,32 @@ TEST_CASE("10,000 Stars events", "[.long]")
 
 TEST_CASE("a charge for an unknown invoice is a discrepancy until it is refunded")
 {
-    stars_fixture t;
-    t.connect_provider("stars", {{"receipts", "nobody"}}, "");
-    t.pay_invoice(t.create_invoice(), "known");
-    t.pay_invoice({}, "lost in a restore");
+    stars_fixture shop;
+    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    shop.pay_invoice(shop.create_invoice(), "known");
+    shop.pay_invoice({}, "lost in a restore");
     due_reconciliation due;
     due.account.provider = "stars";
-    due.account.seller_id = t.seller;
+    due.account.seller_id = shop.seller;
     due.account.account_id = base::parse_uuid(
-        t.query_value("select account_id from billing.provider_accounts where provider = 'stars'"))
+        shop.query_value("select account_id from billing.provider_accounts where provider = 'stars'"))
                                  .value();
     const auto reconcile = [&](db::transaction& tx) {
         finish_reconciliation(tx, due, std::nullopt);
-        return list_discrepancies(tx, t.seller);
+        return list_discrepancies(tx, shop.seller);
     };
-    const auto found = t.transact(reconcile);
+    const auto found = shop.transact(reconcile);
     REQUIRE(found.size() == 1);
     CHECK(found[0].provider_object_id == "lost in a restore");
-    t.transact([&](db::transaction& tx) {
+    shop.transact([&](db::transaction& tx) {
         resolve_discrepancy(tx, staff_actor(), found[0].discrepancy_id, resolution::refund);
     });
     CHECK(
-        t.query_number(
+        shop.query_number(
             "select count(*) from billing.outbox o where o::text ~ 'stars_(refund|cancellation)_requested'") ==
         2);
-    CHECK(t.transact(reconcile).empty());
-    t.sql(
+    CHECK(shop.transact(reconcile).empty());
+    shop.sql(
         "update billing.discrepancies set settled_at = now() - interval '2 hours'"); // Telegram has not refunded it
-    CHECK(t.transact(reconcile).size() == 1);
+    CHECK(shop.transact(reconcile).size() == 1);
 }

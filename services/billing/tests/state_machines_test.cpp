@@ -12,11 +12,11 @@ namespace {
 template <class State, class News>
 void check_transitions(std::initializer_list<State> states, std::initializer_list<News> all_news)
 {
-    for (const auto n : all_news) {
-        const auto change = transition_for(n);
+    for (const auto trigger : all_news) {
+        const auto change = transition_for(trigger);
         std::vector<std::string> from;
         for (const auto s : states)
-            if (const auto next = next_state(s, n)) {
+            if (const auto next = next_state(s, trigger)) {
                 from.emplace_back(coursegate::base::name_of(s));
                 CHECK(coursegate::base::name_of(*next) == change.to);
             }

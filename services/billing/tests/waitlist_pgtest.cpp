@@ -32,8 +32,8 @@ struct sold_out_course : shop_fixture
             transact([&](db::transaction& tx) { join_waitlist(tx, {products.at(product), person}); });
             return "";
         }
-        catch (const site::request_error& no) {
-            return no.slug();
+        catch (const site::request_error& error) {
+            return error.slug();
         }
     }
     void process_offers()

@@ -27,21 +27,21 @@ finding make_finding(finding_kind kind, const local_buyer& buyer, std::string de
 } // namespace
 
 std::vector<finding> compare_buyers(
-    const std::vector<local_buyer>& ours, const std::vector<listed_buyer>& theirs)
+    const std::vector<local_buyer>& local_buyers, const std::vector<listed_buyer>& listed_buyers)
 {
     std::unordered_multimap<std::string, const local_buyer*> by_hash;
-    by_hash.reserve(ours.size());
-    for (const auto& b : ours)
+    by_hash.reserve(local_buyers.size());
+    for (const auto& b : local_buyers)
         by_hash.emplace(b.hash.expose(), &b);
 
     std::vector<finding> out;
-    std::unordered_map<std::string, int> there;
-    there.reserve(theirs.size());
-    for (const auto& listed : theirs) {
+    std::unordered_map<std::string, int> times_listed;
+    times_listed.reserve(listed_buyers.size());
+    for (const auto& listed : listed_buyers) {
         // A student may have chosen an address that looks like ours.
         if (is_synthetic_email(listed.email) && !by_hash.contains(listed.hash.expose()))
             continue;
-        if (++there[listed.hash.expose()] > 1) {
+        if (++times_listed[listed.hash.expose()] > 1) {
             finding found;
             found.kind = finding_kind::extra;
             found.email = listed.email;
@@ -66,12 +66,12 @@ std::vector<finding> compare_buyers(
             continue;
         }
         if (match->state == buyer_state::gone) {
-            if (match->settled)
+            if (match->is_settled)
                 out.push_back(make_finding(finding_kind::extra, *match,
                     "Deleted in Coursegate, but still listed in Boomstream.", true));
             continue;
         }
-        if (match->state != buyer_state::live || !match->settled)
+        if (match->state != buyer_state::live || !match->is_settled)
             continue;
         if (listed.ends_at && *listed.ends_at + expiry_tolerance < match->ends_at)
             out.push_back(make_finding(finding_kind::wrong_expiry, *match,
@@ -84,8 +84,9 @@ std::vector<finding> compare_buyers(
             out.push_back(make_finding(finding_kind::used_up, *match,
                 "No activations are left: the video will not play on a new device.", false));
     }
-    for (const auto& buyer : ours)
-        if (buyer.state == buyer_state::live && buyer.settled && !there.contains(buyer.hash.expose()))
+    for (const auto& buyer : local_buyers)
+        if (buyer.state == buyer_state::live && buyer.is_settled &&
+            !times_listed.contains(buyer.hash.expose()))
             out.push_back(make_finding(
                 finding_kind::missing, buyer, "Unlocked in Coursegate, but not listed in Boomstream.", true));
     return out;

@@ -18,7 +18,7 @@ struct local_buyer
     buyer_state state = buyer_state::live;
     // The buyer reached this state before the list was requested, and no call is in flight. A difference
     // counts only for a settled buyer.
-    bool settled = false;
+    bool is_settled = false;
     base::time_point ends_at{};            // when the student's access ends
     std::optional<int> activations_left{}; // the last value seen
     std::optional<int> max_activations{};  // the highest value ever seen
@@ -47,6 +47,6 @@ struct finding
 // An extra buyer is repaired (deleted) only if we deleted it before. The author or a legacy system may have added the
 // unknown buyers, so those are reported and left alone.
 std::vector<finding> compare_buyers(
-    const std::vector<local_buyer>& ours, const std::vector<listed_buyer>& theirs);
+    const std::vector<local_buyer>& local_buyers, const std::vector<listed_buyer>& listed_buyers);
 
 } // namespace coursegate::boomstream_grant

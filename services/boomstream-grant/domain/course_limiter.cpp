@@ -29,7 +29,7 @@ struct course_limiter::state
         bool is_paused() const { return steady::now() < std::max(failing_until, rate_limited_until); }
     };
 
-    bool admits(std::int64_t course_id, call_priority priority)
+    bool can_admit(std::int64_t course_id, call_priority priority)
     {
         const auto& course = courses[course_id];
         const int max_calls = std::max(1, concurrency - (priority == call_priority::fresh ? 1 : 2));
@@ -62,13 +62,13 @@ void course_limiter::set_course_count(std::ptrdiff_t count)
 bool course_limiter::has_free_slot(std::int64_t course_id, call_priority priority)
 {
     const std::lock_guard lock(state_->mutex);
-    return state_->admits(course_id, priority);
+    return state_->can_admit(course_id, priority);
 }
 
 course_slot course_limiter::try_acquire(std::int64_t course_id, call_priority priority)
 {
     const std::lock_guard lock(state_->mutex);
-    if (!state_->admits(course_id, priority))
+    if (!state_->can_admit(course_id, priority))
         return nullptr;
     return std::make_shared<std::shared_ptr<int>>(state_->courses[course_id].token);
 }

@@ -7,10 +7,10 @@ namespace coursegate::boomstream_grant {
 namespace {
 
 std::chrono::milliseconds exponential_backoff(
-    int times, std::chrono::milliseconds first, std::chrono::milliseconds max_wait, double spread)
+    int failures, std::chrono::milliseconds first, std::chrono::milliseconds max_wait, double spread)
 {
     auto wait = first;
-    for (int i = 1; i < times && wait < max_wait; ++i)
+    for (int i = 1; i < failures && wait < max_wait; ++i)
         wait *= 2;
     wait = std::min(wait, max_wait);
     const double share = 1.0 - 0.25 * std::clamp(spread, 0.0, 1.0);

@@ -52,11 +52,12 @@ inline std::string alias_email(
     const base::uuid& buyer_id, const std::string& domain, const std::string& own_email)
 {
     const auto id = base::to_string(buyer_id);
-    const auto at = own_email.rfind('@');
-    if (!domain.empty() || at == std::string::npos)
+    const auto at_sign = own_email.rfind('@');
+    if (!domain.empty() || at_sign == std::string::npos)
         return "student-" + id + "@" + domain;
     // The part before the @ may have 64 characters. The end of an ID is its random part.
-    return own_email.substr(0, at).substr(0, 51) + "+" + id.substr(id.size() - 12) + own_email.substr(at);
+    return own_email.substr(0, at_sign).substr(0, 51) + "+" + id.substr(id.size() - 12) +
+           own_email.substr(at_sign);
 }
 
 } // namespace coursegate::boomstream_grant

@@ -34,10 +34,10 @@ async::task<void> enqueue_due_students(worker_context& context)
 
 async::task<void> enqueue_stale_students(worker_context& context, base::time_point receiving_since)
 {
-    const auto receiving_for = std::chrono::ceil<std::chrono::seconds>(base::now() - receiving_since);
-    const auto max_age = receiving_for < time_for_queued_events
+    const auto time_receiving = std::chrono::ceil<std::chrono::seconds>(base::now() - receiving_since);
+    const auto max_age = time_receiving < time_for_queued_events
                              ? full_sweep_interval
-                             : std::min(receiving_for, full_sweep_interval);
+                             : std::min(time_receiving, full_sweep_interval);
     co_await context.db.transact(
         [&](db::transaction& tx) { mark_stale_dirty(tx, max_age, stale_batch_size); });
 }
@@ -90,7 +90,7 @@ async::task<void> report_health(worker_context& context)
         "Students queued for reconciliation, by priority", {{"priority", "fresh"}});
     static auto& backfill_students = metrics::get_gauge("coursegate_students_waiting",
         "Students queued for reconciliation, by priority", {{"priority", "backfill"}});
-    static auto& bad = metrics::get_gauge(
+    static auto& unhealthy_courses = metrics::get_gauge(
         "coursegate_courses_without_boomstream", "Courses with an invalid Boomstream API key");
     static auto& paused =
         metrics::get_gauge("coursegate_boomstream_writes_paused", "1 while writes to Boomstream are paused");
@@ -99,7 +99,7 @@ async::task<void> report_health(worker_context& context)
     fresh.set(counts.grants.fresh);
     backfill.set(counts.grants.backfill);
     oldest.set(static_cast<double>(counts.grants.oldest.count()));
-    bad.set(counts.grants.bad_courses);
+    unhealthy_courses.set(counts.grants.unhealthy_courses);
     fresh_students.set(counts.students.first);
     backfill_students.set(counts.students.second);
 }

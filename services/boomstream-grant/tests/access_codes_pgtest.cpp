@@ -35,14 +35,14 @@ struct two_authors : world
         co_await record_and_deliver_pass(101, 12);
         co_await record_and_deliver_pass(102, 11);
         co_await until("open", [this] { return count_events("grant_issued") == 3 && is_idle(); });
-        events::grant_requested e;
-        e.request_id = base::new_uuid();
-        e.user_id = anna;
-        e.course_id = other;
-        e.lesson_id = 21;
-        e.actor = "olga";
-        e.reason = "by hand";
-        co_await deliver(e, "boomstream-grant.requests");
+        events::grant_requested event;
+        event.request_id = base::new_uuid();
+        event.user_id = anna;
+        event.course_id = other;
+        event.lesson_id = 21;
+        event.actor = "olga";
+        event.reason = "by hand";
+        co_await deliver(event, "boomstream-grant.requests");
         co_await until("open", [this] { return count_events("grant_issued") == 4 && is_idle(); });
     }
 
@@ -60,30 +60,30 @@ struct two_authors : world
 
 TEST_CASE("a student has one code per Boomstream project, shared by all its subscriptions")
 {
-    two_authors w;
-    w.run_scenario([&]() -> async::task<void> { co_await w.unlock_all(); });
-    CHECK(w.stub.has_buyer("SUB11", "111111111"));
-    CHECK(w.stub.has_buyer("SUB12", "111111111"));
-    const auto first = w.stub.code_for_label("111111111");
-    const auto second = w.codes_of(w.anna, "SUB21").at(0);
+    two_authors world;
+    world.run_scenario([&]() -> async::task<void> { co_await world.unlock_all(); });
+    CHECK(world.stub.has_buyer("SUB11", "111111111"));
+    CHECK(world.stub.has_buyer("SUB12", "111111111"));
+    const auto first = world.stub.code_for_label("111111111");
+    const auto second = world.codes_of(world.anna, "SUB21").at(0);
     CHECK(first != second);
     for (const auto& code : {first, second}) {
         CHECK(code.size() == 9);
         CHECK(code.front() != '0');
     }
-    CHECK(w.query_number("select count(*) from access.v_buyer_hashes") == 4);
+    CHECK(world.query_number("select count(*) from access.v_buyer_hashes") == 4);
 
     // A returning student gets their previous code.
-    w.run_scenario([&]() -> async::task<void> {
+    world.run_scenario([&]() -> async::task<void> {
         for (const std::int64_t lesson : {11, 12}) {
-            (void)co_await w.request_manual_change(w.anna, lesson, false);
-            co_await w.wait_for_grant_state(w.anna, lesson, "revoked");
+            (void)co_await world.request_manual_change(world.anna, lesson, false);
+            co_await world.wait_for_grant_state(world.anna, lesson, "revoked");
         }
-        (void)co_await w.request_manual_change(w.anna, 12, true);
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
+        (void)co_await world.request_manual_change(world.anna, 12, true);
+        co_await world.wait_for_grant_state(world.anna, 12, "confirmed");
     });
-    CHECK(w.stub.code_for_label("111111111") == first);
-    CHECK(w.stub.has_buyer("SUB12", "111111111"));
+    CHECK(world.stub.code_for_label("111111111") == first);
+    CHECK(world.stub.has_buyer("SUB12", "111111111"));
 }
 
 // A transfer changes the key, too. Imported codes are never sent, so this is how a code could reach a second project.
@@ -91,45 +91,45 @@ TEST_CASE("a course that gets the key of another project takes no code of the fo
 {
     const std::string order = GENERATE("key first", "together", "subscription first", "unknown outcome");
     CAPTURE(order);
-    two_authors w;
-    w.set_api_key("stub-key", other);
-    w.stub.other_keys = {"next-key"};
-    w.run_scenario([&]() -> async::task<void> {
+    two_authors world;
+    world.set_api_key("stub-key", other);
+    world.stub.other_keys = {"next-key"};
+    world.run_scenario([&]() -> async::task<void> {
         const auto announce = [&]() -> async::task<void> {
             events::course_connected event;
             event.course_id = other;
             event.source = "admin";
-            co_await w.deliver(event);
-            co_await w.until("planned",
-                [&] { return w.query_number("select count(*) from access.reconcile_queue") == 0; });
+            co_await world.deliver(event);
+            co_await world.until("planned",
+                [&] { return world.query_number("select count(*) from access.reconcile_queue") == 0; });
         };
         const auto change_subscription = [&] {
-            w.sql("update catalog.lesson_media set subscription_code = 'NEXT' where lesson_id = 21");
+            world.sql("update catalog.lesson_media set subscription_code = 'NEXT' where lesson_id = 21");
         };
-        co_await w.unlock_all();
-        REQUIRE(w.stub.has_buyer("SUB21", "111111111")); // one project, so one code
+        co_await world.unlock_all();
+        REQUIRE(world.stub.has_buyer("SUB21", "111111111")); // one project, so one code
 
         if (order == "subscription first") {
-            w.stub.next = {failure_mode::not_found}; // the former key does not see it
-            w.hold_retries();
+            world.stub.next = {failure_mode::not_found}; // the former key does not see it
+            world.hold_retries();
             change_subscription();
             co_await announce();
-            co_await w.wait_for_grant_state(w.anna, 21, "failed,confirmed");
+            co_await world.wait_for_grant_state(world.anna, 21, "failed,confirmed");
         }
         else if (order == "unknown outcome") {
-            w.stub.next = {failure_mode::cut_before};
+            world.stub.next = {failure_mode::truncated_before};
             change_subscription();
             co_await announce();
-            co_await w.wait_for_unknown_outcome();
+            co_await world.wait_for_unknown_outcome();
         }
-        w.set_api_key("next-key", other);
-        w.expire_call_claims();
+        world.set_api_key("next-key", other);
+        world.expire_call_claims();
         if (order == "key first")
             co_await announce();
         change_subscription();
         co_await announce();
-        co_await w.until("in the next project", [&] { return w.stub.count_buyers("NEXT") == 1; });
+        co_await world.until("in the next project", [&] { return world.stub.count_buyers("NEXT") == 1; });
     });
-    CHECK(w.stub.has_buyer("SUB11", "111111111"));
-    CHECK_FALSE(w.stub.has_buyer("NEXT", "111111111"));
+    CHECK(world.stub.has_buyer("SUB11", "111111111"));
+    CHECK_FALSE(world.stub.has_buyer("NEXT", "111111111"));
 }

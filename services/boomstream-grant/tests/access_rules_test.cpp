@@ -14,461 +14,466 @@ namespace {
 struct table_row
 {
     const char* name;
-    std::function<void(world&)> given;
+    std::function<void(world&)> set_up;
     std::int64_t lesson;
     bool open;
-    reason why;
+    reason expected_reason;
 };
 
 const std::vector<table_row> rule_cases{
     // on_pass
-    {"a lesson with tasks opens when it is passed", [](world& w) { pass_lesson(w, 12); }, 12, true,
+    {"a lesson with tasks opens when it is passed", [](world& world) { pass_lesson(world, 12); }, 12, true,
         reason::passed},
     {"a lesson with tasks is closed before", [](world&) {}, 12, false, reason::not_passed},
-    {"passing another lesson does not open it", [](world& w) { pass_lesson(w, 12); }, 13, false,
+    {"passing another lesson does not open it", [](world& world) { pass_lesson(world, 12); }, 13, false,
         reason::not_passed},
     {"on_pass said of a lesson without tasks never opens it",
-        [](world& w) { w.course.add_rule("lesson", 11, courses::rule_kind::on_pass); }, 11, false,
+        [](world& world) { world.course.add_rule("lesson", 11, courses::rule_kind::on_pass); }, 11, false,
         reason::cannot_be_passed},
     {"on_pass said of the course leaves theory with the lesson before it",
-        [](world& w) {
-            w.course.add_rule("course", sample_course_id, courses::rule_kind::on_pass);
-            pass_lesson(w, 13);
+        [](world& world) {
+            world.course.add_rule("course", sample_course_id, courses::rule_kind::on_pass);
+            pass_lesson(world, 13);
         },
         21, true, reason::with_previous},
 
     // with_previous, the default for theory
     {"theory at the start of the course opens on enrollment", [](world&) {}, 11, true, reason::enrolled},
-    {"theory at the start is closed to who is not enrolled", [](world& w) { w.done = {}; }, 11, false,
-        reason::not_enrolled},
-    {"theory opens with the lesson before it, across modules", [](world& w) { pass_lesson(w, 13); }, 21, true,
+    {"theory at the start is closed to who is not enrolled", [](world& world) { world.progress = {}; }, 11,
+        false, reason::not_enrolled},
+    {"theory opens with the lesson before it, across modules", [](world& world) { pass_lesson(world, 13); },
+        21, true, reason::with_previous},
+    {"a chain of theory follows", [](world& world) { pass_lesson(world, 13); }, 22, true,
         reason::with_previous},
-    {"a chain of theory follows", [](world& w) { pass_lesson(w, 13); }, 22, true, reason::with_previous},
-    {"theory is closed while the lesson before it is", [](world& w) { pass_lesson(w, 12); }, 21, false,
-        reason::previous_not_open},
+    {"theory is closed while the lesson before it is", [](world& world) { pass_lesson(world, 12); }, 21,
+        false, reason::previous_not_open},
     {"a lesson that lost its tasks stays passed",
-        [](world& w) {
-            w.course.lessons[2].gradable_steps = 0;
-            pass_lesson(w, 13);
+        [](world& world) {
+            world.course.lessons[2].gradable_steps = 0;
+            pass_lesson(world, 13);
         },
         13, true, reason::passed},
     {"a vanished lesson is nobody's predecessor",
-        [](world& w) {
-            w.course.lessons[2].is_removed = true;
-            pass_lesson(w, 12);
+        [](world& world) {
+            world.course.lessons[2].is_removed = true;
+            pass_lesson(world, 12);
         },
         21, true, reason::with_previous},
     {"with_previous said of a lesson with tasks",
-        [](world& w) {
-            w.course.add_rule("lesson", 13, courses::rule_kind::with_previous);
-            pass_lesson(w, 12);
+        [](world& world) {
+            world.course.add_rule("lesson", 13, courses::rule_kind::with_previous);
+            pass_lesson(world, 12);
         },
         13, true, reason::with_previous},
-    {"theory follows a lesson opened by hand", [](world& w) { w.manual[13] = make_manual_decision(true); },
-        21, true, reason::with_previous},
+    {"theory follows a lesson opened by hand",
+        [](world& world) { world.manual[13] = make_manual_decision(true); }, 21, true, reason::with_previous},
     {"theory does not follow a lesson closed by hand",
-        [](world& w) {
-            pass_lesson(w, 13);
-            w.manual[13] = make_manual_decision(false);
+        [](world& world) {
+            pass_lesson(world, 13);
+            world.manual[13] = make_manual_decision(false);
         },
         21, false, reason::previous_not_open},
-    {"theory follows a lesson that stays open", [](world& w) { w.held[13] = {true, t0 - 10h}; }, 21, true,
-        reason::with_previous},
+    {"theory follows a lesson that stays open", [](world& world) { world.held[13] = {true, t0 - 10h}; }, 21,
+        true, reason::with_previous},
 
     // always, on_enrollment
     {"always opens to every account",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::always);
-            w.done = {};
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::always);
+            world.progress = {};
         },
         12, true, reason::always},
     {"always needs no Stepik account",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::always);
-            w.done = {};
-            w.account.stepik_user_id.reset();
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::always);
+            world.progress = {};
+            world.account.stepik_user_id.reset();
         },
         12, true, reason::always},
     {"on_enrollment opens to who is enrolled",
-        [](world& w) { w.course.add_rule("module", 2, courses::rule_kind::on_enrollment); }, 23, true,
+        [](world& world) { world.course.add_rule("module", 2, courses::rule_kind::on_enrollment); }, 23, true,
         reason::enrolled},
     {"on_enrollment is closed to others",
-        [](world& w) {
-            w.course.add_rule("module", 2, courses::rule_kind::on_enrollment);
-            w.done = {};
+        [](world& world) {
+            world.course.add_rule("module", 2, courses::rule_kind::on_enrollment);
+            world.progress = {};
         },
         23, false, reason::not_enrolled},
 
     // after_days
     {"after_days is closed before the day",
-        [](world& w) { w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5); }, 12, false,
-        reason::too_early},
+        [](world& world) { world.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5); }, 12,
+        false, reason::too_early},
     {"after_days opens on the day",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5);
-            w.done = enrolled_progress(t0 - 120h);
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5);
+            world.progress = enrolled_progress(t0 - 120h);
         },
         12, true, reason::days_passed},
     {"after 0 days is at once",
-        [](world& w) { w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0); }, 12, true,
-        reason::days_passed},
+        [](world& world) { world.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0); }, 12,
+        true, reason::days_passed},
     {"after_days does not count for who is not enrolled",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0);
-            w.done = {};
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0);
+            world.progress = {};
         },
         12, false, reason::not_enrolled},
 
     // the manual rule, and manual requests
     {"manual waits for the author, passed or not",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
-            pass_lesson(w, 12);
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            pass_lesson(world, 12);
         },
         12, false, reason::waits_for_author},
-    {"a person opens what the rule would not", [](world& w) { w.manual[12] = make_manual_decision(true); },
-        12, true, reason::granted_manually},
+    {"a person opens what the rule would not",
+        [](world& world) { world.manual[12] = make_manual_decision(true); }, 12, true,
+        reason::granted_manually},
     {"a closed lesson stays closed though it is passed",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.manual[12] = make_manual_decision(false);
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.manual[12] = make_manual_decision(false);
         },
         12, false, reason::locked_manually},
     {"a person opens a lesson the course does not have",
-        [](world& w) {
-            w.manual[99] = make_manual_decision(true);
-            w.course.add_part(99, "MEDIA099");
+        [](world& world) {
+            world.manual[99] = make_manual_decision(true);
+            world.course.add_part(99, "MEDIA099");
         },
         99, true, reason::granted_manually},
 
     // which rule counts
     {"lesson beats module",
-        [](world& w) {
-            w.course.add_rule("lesson", 23, courses::rule_kind::always);
-            w.course.add_rule("module", 2, courses::rule_kind::manual);
+        [](world& world) {
+            world.course.add_rule("lesson", 23, courses::rule_kind::always);
+            world.course.add_rule("module", 2, courses::rule_kind::manual);
         },
         23, true, reason::always},
     {"module beats course",
-        [](world& w) {
-            w.course.add_rule("course", sample_course_id, courses::rule_kind::manual);
-            w.course.add_rule("module", 2, courses::rule_kind::always);
+        [](world& world) {
+            world.course.add_rule("course", sample_course_id, courses::rule_kind::manual);
+            world.course.add_rule("module", 2, courses::rule_kind::always);
         },
         23, true, reason::always},
     {"the course's rule reaches every lesson",
-        [](world& w) { w.course.add_rule("course", sample_course_id, courses::rule_kind::manual); }, 11,
-        false, reason::waits_for_author},
+        [](world& world) { world.course.add_rule("course", sample_course_id, courses::rule_kind::manual); },
+        11, false, reason::waits_for_author},
     {"another module's rule does not",
-        [](world& w) { w.course.add_rule("module", 1, courses::rule_kind::always); }, 23, false,
+        [](world& world) { world.course.add_rule("module", 1, courses::rule_kind::always); }, 23, false,
         reason::not_passed},
 
     // what is unlocked stays unlocked
     {"a changed rule does not close",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
-            w.held[12] = {true, t0 - 10h};
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.held[12] = {true, t0 - 10h};
         },
         12, true, reason::stays_open},
     {"a pending grant follows the rule",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
-            w.held[12] = {false, t0 - 10h, false};
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.held[12] = {false, t0 - 10h, false};
         },
         12, false, reason::waits_for_author},
     {"a requested grant stays desired",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
-            w.held[12] = {false, t0 - 10h};
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.held[12] = {false, t0 - 10h};
         },
         12, true, reason::stays_open},
     {"an open lesson stays open without its video",
-        [](world& w) {
-            w.held[12] = {true, t0 - 10h};
-            w.course.media.clear();
+        [](world& world) {
+            world.held[12] = {true, t0 - 10h};
+            world.course.media.clear();
         },
         12, true, reason::stays_open},
     {"an open lesson stays open in a paused course",
-        [](world& w) {
-            w.held[12] = {true, t0 - 10h};
-            w.course.state = courses::course_state::paused;
+        [](world& world) {
+            world.held[12] = {true, t0 - 10h};
+            world.course.state = courses::course_state::paused;
         },
         12, true, reason::stays_open},
     {"an open lesson stays open when it vanishes",
-        [](world& w) {
-            w.held[12] = {true, t0 - 10h};
-            w.course.lessons[1].is_removed = true;
+        [](world& world) {
+            world.held[12] = {true, t0 - 10h};
+            world.course.lessons[1].is_removed = true;
         },
         12, true, reason::stays_open},
 
     // bought, given, won
-    {"what was bought is open, passed or not", [](world& w) { w.done.entitlements = {gift_entitlement(12)}; },
-        12, true, reason::entitled},
-    {"another lesson is not", [](world& w) { w.done.entitlements = {gift_entitlement(12)}; }, 13, false,
-        reason::not_passed},
+    {"what was bought is open, passed or not",
+        [](world& world) { world.progress.entitlements = {gift_entitlement(12)}; }, 12, true,
+        reason::entitled},
+    {"another lesson is not", [](world& world) { world.progress.entitlements = {gift_entitlement(12)}; }, 13,
+        false, reason::not_passed},
     {"a course that was bought is open from its first lesson to its last",
-        [](world& w) { w.done.entitlements = {gift_entitlement(0)}; }, 23, true, reason::entitled},
+        [](world& world) { world.progress.entitlements = {gift_entitlement(0)}; }, 23, true,
+        reason::entitled},
     {"it needs no enrollment, and no Stepik account",
-        [](world& w) {
-            w.done = {};
-            w.account.stepik_user_id.reset();
-            w.done.entitlements = {gift_entitlement(0)};
+        [](world& world) {
+            world.progress = {};
+            world.account.stepik_user_id.reset();
+            world.progress.entitlements = {gift_entitlement(0)};
         },
         11, true, reason::entitled},
     {"nor does leaving the course take it away",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(0)};
-            w.done.enrolled->has_left = true;
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(0)};
+            world.progress.enrolled->has_left = true;
         },
         12, true, reason::entitled},
     {"it does not begin before its time",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(12)};
-            w.done.entitlements[0].since = t0 + 1min;
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(12)};
+            world.progress.entitlements[0].since = t0 + 1min;
         },
         12, false, reason::not_passed},
     {"it closes when it ends",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(12, t0)};
-            w.held[12] = {true, t0 - 1h, false, true};
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(12, t0)};
+            world.held[12] = {true, t0 - 1h, false, true};
         },
         12, false, reason::not_passed},
     {"but not before",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(12, t0 + 1min)};
-            w.held[12] = {true, t0 - 1h, false, true};
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(12, t0 + 1min)};
+            world.held[12] = {true, t0 - 1h, false, true};
         },
         12, true, reason::entitled},
     {"what was passed meanwhile stays open",
-        [](world& w) {
-            w.held[12] = {true, t0 - 1h, false, true};
-            pass_lesson(w, 12);
+        [](world& world) {
+            world.held[12] = {true, t0 - 1h, false, true};
+            pass_lesson(world, 12);
         },
         12, true, reason::passed},
     {"what something else had opened as well stays open",
-        [](world& w) { w.held[12] = {true, t0 - 1h, true, true}; }, 12, true, reason::stays_open},
+        [](world& world) { world.held[12] = {true, t0 - 1h, true, true}; }, 12, true, reason::stays_open},
     {"what a person opened as well stays open",
-        [](world& w) {
-            w.held[12] = {true, t0 - 1h, false, true};
-            w.manual[12] = make_manual_decision(true);
+        [](world& world) {
+            world.held[12] = {true, t0 - 1h, false, true};
+            world.manual[12] = make_manual_decision(true);
         },
         12, true, reason::granted_manually},
     {"a person closes what was bought",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(12)};
-            w.manual[12] = make_manual_decision(false);
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(12)};
+            world.manual[12] = make_manual_decision(false);
         },
         12, false, reason::locked_manually},
     {"the end of access closes what was bought",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(0)};
-            w.course.access_until = t0;
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(0)};
+            world.course.access_until = t0;
         },
         12, false, reason::access_ended},
     // a paid course
     {"a pass opens nothing that was not bought",
-        [](world& w) {
-            require_purchase_since(w);
-            pass_lesson(w, 12);
+        [](world& world) {
+            require_purchase_since(world);
+            pass_lesson(world, 12);
         },
         12, false, reason::purchase_required},
     {"a free lesson opens without a purchase, by its rule",
-        [](world& w) {
-            require_purchase_since(w);
-            w.course.reserved->free_lessons = {11, 12};
-            pass_lesson(w, 12);
+        [](world& world) {
+            require_purchase_since(world);
+            world.course.reserved->free_lessons = {11, 12};
+            pass_lesson(world, 12);
         },
         12, true, reason::passed},
     {"who joined before needs nothing",
-        [](world& w) {
-            require_purchase_since(w, t0 - 50h);
-            pass_lesson(w, 12);
+        [](world& world) {
+            require_purchase_since(world, t0 - 50h);
+            pass_lesson(world, 12);
         },
         12, true, reason::passed},
     {"a pass opens what was bought",
-        [](world& w) {
-            require_purchase_since(w);
-            pass_lesson(w, 12);
-            w.done.entitlements = {purchase_entitlement(0)};
+        [](world& world) {
+            require_purchase_since(world);
+            pass_lesson(world, 12);
+            world.progress.entitlements = {purchase_entitlement(0)};
         },
         12, true, reason::passed},
     {"without a pass it stays closed",
-        [](world& w) {
-            require_purchase_since(w);
-            w.done.entitlements = {purchase_entitlement(0)};
+        [](world& world) {
+            require_purchase_since(world);
+            world.progress.entitlements = {purchase_entitlement(0)};
         },
         12, false, reason::not_passed},
     {"a guest needs neither",
-        [](world& w) {
-            require_purchase_since(w);
-            w.done.entitlements = {gift_entitlement(0), purchase_entitlement(0)};
+        [](world& world) {
+            require_purchase_since(world);
+            world.progress.entitlements = {gift_entitlement(0), purchase_entitlement(0)};
         },
         12, true, reason::entitled},
     {"theory that was bought follows a pass, though that lesson was not bought",
-        [](world& w) {
-            require_purchase_since(w);
-            pass_lesson(w, 13);
-            w.done.entitlements = {purchase_entitlement(21)};
+        [](world& world) {
+            require_purchase_since(world);
+            pass_lesson(world, 13);
+            world.progress.entitlements = {purchase_entitlement(21)};
         },
         21, true, reason::with_previous},
     {"theory that was not bought follows nothing",
-        [](world& w) {
-            require_purchase_since(w);
-            pass_lesson(w, 13);
-            w.done.entitlements = {purchase_entitlement(13)};
+        [](world& world) {
+            require_purchase_since(world);
+            pass_lesson(world, 13);
+            world.progress.entitlements = {purchase_entitlement(13)};
         },
         21, false, reason::purchase_required},
     {"what was open before the sale stays open",
-        [](world& w) {
-            require_purchase_since(w);
-            w.held[12] = {true, t0 - 10h};
+        [](world& world) {
+            require_purchase_since(world);
+            world.held[12] = {true, t0 - 10h};
         },
         12, true, reason::stays_open},
     {"a changed rule closes nothing that was bought",
-        [](world& w) {
-            require_purchase_since(w);
-            w.course.add_rule("lesson", 12, courses::rule_kind::manual);
-            w.held[12] = {true, t0 - 1h, false, true};
-            w.done.entitlements = {purchase_entitlement(0)};
+        [](world& world) {
+            require_purchase_since(world);
+            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.held[12] = {true, t0 - 1h, false, true};
+            world.progress.entitlements = {purchase_entitlement(0)};
         },
         12, true, reason::stays_open},
     {"a person opens without a purchase",
-        [](world& w) {
-            require_purchase_since(w);
-            w.manual[12] = make_manual_decision(true);
+        [](world& world) {
+            require_purchase_since(world);
+            world.manual[12] = make_manual_decision(true);
         },
         12, true, reason::granted_manually},
     {"who teaches has nothing to buy",
-        [](world& w) {
-            require_purchase_since(w);
-            w.done.enrolled->teaches = true;
+        [](world& world) {
+            require_purchase_since(world);
+            world.progress.enrolled->is_teacher = true;
         },
         12, false, reason::teaches},
 
     {"a lesson that was bought opens no other",
-        [](world& w) { w.done.entitlements = {gift_entitlement(13)}; }, 21, false, reason::previous_not_open},
+        [](world& world) { world.progress.entitlements = {gift_entitlement(13)}; }, 21, false,
+        reason::previous_not_open},
     {"theory follows a pass of the lesson that was bought",
-        [](world& w) {
-            pass_lesson(w, 13);
-            w.done.entitlements = {gift_entitlement(13)};
+        [](world& world) {
+            pass_lesson(world, 13);
+            world.progress.entitlements = {gift_entitlement(13)};
         },
         21, true, reason::with_previous},
     {"theory whose own purchase has ended does not hang on the bought lesson before it",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(13)};
-            w.held[21] = {true, t0 - 1h, false, true};
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(13)};
+            world.held[21] = {true, t0 - 1h, false, true};
         },
         21, false, reason::previous_not_open},
     {"what was lent closes when nothing holds it",
-        [](world& w) {
-            w.held[13] = {true, t0 - 1h, false, true};
-            w.held[21] = {true, t0 - 1h, false, true};
+        [](world& world) {
+            world.held[13] = {true, t0 - 1h, false, true};
+            world.held[21] = {true, t0 - 1h, false, true};
         },
         21, false, reason::previous_not_open},
     {"a lesson that has left the course does not come with it",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(0)};
-            w.course.lessons[1].is_removed = true;
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(0)};
+            world.course.lessons[1].is_removed = true;
         },
         12, false, reason::not_in_course},
     {"one that was open before does not close for that",
-        [](world& w) {
-            w.done.entitlements = {gift_entitlement(0)};
-            w.held[12] = {true, t0 - 1h, false, true};
-            w.course.lessons[1].is_removed = true;
+        [](world& world) {
+            world.progress.entitlements = {gift_entitlement(0)};
+            world.held[12] = {true, t0 - 1h, false, true};
+            world.course.lessons[1].is_removed = true;
         },
         12, true, reason::entitled},
 
     // non-students, and expiry
     {"nothing new opens to who has left the course",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.done.enrolled->has_left = true;
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.progress.enrolled->has_left = true;
         },
         12, false, reason::left_course},
     {"not even what is open to everybody",
-        [](world& w) {
-            w.course.add_rule("course", sample_course_id, courses::rule_kind::always);
-            w.done.enrolled->has_left = true;
+        [](world& world) {
+            world.course.add_rule("course", sample_course_id, courses::rule_kind::always);
+            world.progress.enrolled->has_left = true;
         },
         12, false, reason::left_course},
     {"what was open stays open to them",
-        [](world& w) {
-            w.held[12] = {true, t0 - 10h};
-            w.done.enrolled->has_left = true;
+        [](world& world) {
+            world.held[12] = {true, t0 - 10h};
+            world.progress.enrolled->has_left = true;
         },
         12, true, reason::stays_open},
     {"a person may open more to them",
-        [](world& w) {
-            w.manual[12] = make_manual_decision(true);
-            w.done.enrolled->has_left = true;
+        [](world& world) {
+            world.manual[12] = make_manual_decision(true);
+            world.progress.enrolled->has_left = true;
         },
         12, true, reason::granted_manually},
     {"who teaches has no progress, and is not enrolled as a student",
-        [](world& w) { w.done.enrolled->teaches = true; }, 11, false, reason::teaches},
+        [](world& world) { world.progress.enrolled->is_teacher = true; }, 11, false, reason::teaches},
     {"what is open to everybody is open to who teaches",
-        [](world& w) {
-            w.course.add_rule("lesson", 12, courses::rule_kind::always);
-            w.done.enrolled->teaches = true;
+        [](world& world) {
+            world.course.add_rule("lesson", 12, courses::rule_kind::always);
+            world.progress.enrolled->is_teacher = true;
         },
         12, true, reason::always},
     {"nothing is open after the end of access",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.held[12] = {true, t0 - 10h};
-            w.course.access_until = t0;
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.held[12] = {true, t0 - 10h};
+            world.course.access_until = t0;
         },
         12, false, reason::access_ended},
     {"not even what a person opened",
-        [](world& w) {
-            w.manual[12] = make_manual_decision(true);
-            w.course.access_until = t0 - 1h;
+        [](world& world) {
+            world.manual[12] = make_manual_decision(true);
+            world.course.access_until = t0 - 1h;
         },
         12, false, reason::access_ended},
     {"an end to come changes nothing",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.course.access_until = t0 + 1min;
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.course.access_until = t0 + 1min;
         },
         12, true, reason::passed},
 
     // missing prerequisites
     {"no Stepik account",
-        [](world& w) {
-            w.account.stepik_user_id.reset();
-            w.done = {};
+        [](world& world) {
+            world.account.stepik_user_id.reset();
+            world.progress = {};
         },
         12, false, reason::no_stepik_account},
     {"no video",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.course.media.erase(12);
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.course.media.erase(12);
         },
         12, false, reason::no_video},
     {"no subscription",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.course.default_subscription.reset();
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.course.default_subscription.reset();
         },
         12, false, reason::no_subscription},
     {"no code",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.account.has_code = false;
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.account.has_code = false;
         },
         12, false, reason::no_code},
     {"paused course",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.course.state = courses::course_state::paused;
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.course.state = courses::course_state::paused;
         },
         12, false, reason::course_paused},
     {"removed lesson",
-        [](world& w) {
-            pass_lesson(w, 12);
-            w.course.lessons[1].is_removed = true;
+        [](world& world) {
+            pass_lesson(world, 12);
+            world.course.lessons[1].is_removed = true;
         },
         12, false, reason::not_in_course},
     {"a missing video does not hide that the lesson is not passed",
-        [](world& w) { w.course.media.erase(12); }, 12, false, reason::not_passed},
+        [](world& world) { world.course.media.erase(12); }, 12, false, reason::not_passed},
 };
 
 } // namespace
@@ -476,14 +481,14 @@ const std::vector<table_row> rule_cases{
 TEST_CASE("the rules, case by case")
 {
     for (const auto& row : rule_cases) {
-        world w;
-        row.given(w);
-        const auto d = w.decision_for(row.lesson);
-        CAPTURE(row.name, to_string(d.reason), d.detail);
-        CHECK(d.open == row.open);
-        CHECK(to_string(d.reason) == to_string(row.why));
-        CHECK_FALSE(d.detail.empty());
-        CHECK(d.grants.empty() == !(d.open && !d.missing));
+        world world;
+        row.set_up(world);
+        const auto decision = world.decision_for(row.lesson);
+        CAPTURE(row.name, to_string(decision.reason), decision.detail);
+        CHECK(decision.open == row.open);
+        CHECK(to_string(decision.reason) == to_string(row.expected_reason));
+        CHECK_FALSE(decision.detail.empty());
+        CHECK(decision.grants.empty() == !(decision.open && !decision.missing));
     }
 }
 

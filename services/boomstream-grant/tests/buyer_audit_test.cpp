@@ -9,28 +9,28 @@ using namespace coursegate::boomstream_grant;
 
 namespace {
 
-local_buyer make_local_buyer(const char* hash, buyer_state state = buyer_state::live, bool settled = true)
+local_buyer make_local_buyer(const char* hash, buyer_state state = buyer_state::live, bool is_settled = true)
 {
-    local_buyer b;
-    b.buyer_id = base::new_uuid();
-    b.user_id = base::new_uuid();
-    b.hash = base::secret(hash);
-    b.state = state;
-    b.settled = settled;
-    b.ends_at = no_expiry_date();
-    b.max_activations = 20;
-    return b;
+    local_buyer buyer;
+    buyer.buyer_id = base::new_uuid();
+    buyer.user_id = base::new_uuid();
+    buyer.hash = base::secret(hash);
+    buyer.state = state;
+    buyer.is_settled = is_settled;
+    buyer.ends_at = no_expiry_date();
+    buyer.max_activations = 20;
+    return buyer;
 }
 
 listed_buyer make_listed_buyer(
     const char* hash, std::optional<base::time_point> ends = no_expiry_date(), std::optional<int> left = 20)
 {
-    listed_buyer b;
-    b.hash = base::secret(hash);
-    b.email = "somebody@example.org";
-    b.ends_at = ends;
-    b.activations_left = left;
-    return b;
+    listed_buyer buyer;
+    buyer.hash = base::secret(hash);
+    buyer.email = "somebody@example.org";
+    buyer.ends_at = ends;
+    buyer.activations_left = left;
+    return buyer;
 }
 
 std::vector<std::string> finding_kinds(const std::vector<finding>& all)

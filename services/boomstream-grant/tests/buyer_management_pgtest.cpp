@@ -48,31 +48,31 @@ struct school : world
 
     async::task<base::uuid> request_devices(std::optional<std::int64_t> lesson)
     {
-        events::device_reset_requested e;
-        e.request_id = base::new_uuid();
-        e.user_id = ann;
-        e.course_id = course_id;
-        e.lesson_id = lesson;
-        e.actor = "anna";
-        co_await deliver(e, orders);
-        co_return e.request_id;
+        events::device_reset_requested event;
+        event.request_id = base::new_uuid();
+        event.user_id = ann;
+        event.course_id = course_id;
+        event.lesson_id = lesson;
+        event.actor = "anna";
+        co_await deliver(event, orders);
+        co_return event.request_id;
     }
 
     async::task<std::string> request_import(std::string action)
     {
-        events::buyer_import_requested e;
-        e.request_id = base::new_uuid();
-        e.course_id = course_id;
-        e.resolution = std::move(action);
-        if (e.resolution != "leave") {
-            e.buyer_id =
+        events::buyer_import_requested event;
+        event.request_id = base::new_uuid();
+        event.course_id = course_id;
+        event.resolution = std::move(action);
+        if (event.resolution != "leave") {
+            event.buyer_id =
                 query_value("select external_buyer_id from access.v_external_buyers order by email limit 1");
-            e.user_id = base::to_string(ann);
+            event.user_id = base::to_string(ann);
         }
-        e.actor = "anna";
-        e.reason = "was here before us";
-        co_await deliver(e, orders);
-        co_return outcome_of(e.request_id);
+        event.actor = "anna";
+        event.reason = "was here before us";
+        co_await deliver(event, orders);
+        co_return outcome_of(event.request_id);
     }
 
     std::string outcome_of(const base::uuid& id)
@@ -101,277 +101,283 @@ struct school : world
 
 TEST_CASE("a reached device limit is detected by one check, and devices are added on request")
 {
-    school s;
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
-        s.remote_buyer("111111111").recovery = "0";
-        const auto check_id = co_await s.request_devices(11);
-        co_await s.until("looked up", [&] { return s.outcome_of(check_id) == "done"; });
-        CHECK(s.count_at_device_limit() == 1);
-        CHECK(s.stub.calls["listbuyers"] == 0);
-        CHECK(s.remote_buyer("111111111").recovery == "0");
-        CHECK(s.stub.calls["updatebuyer"] == 0); // devices are never added automatically
+    school school;
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
+        school.remote_buyer("111111111").recovery = "0";
+        const auto check_id = co_await school.request_devices(11);
+        co_await school.until("looked up", [&] { return school.outcome_of(check_id) == "done"; });
+        CHECK(school.count_at_device_limit() == 1);
+        CHECK(school.stub.calls["listbuyers"] == 0);
+        CHECK(school.remote_buyer("111111111").recovery == "0");
+        CHECK(school.stub.calls["updatebuyer"] == 0); // devices are never added automatically
 
-        const auto gift = co_await s.request_devices(std::nullopt);
-        co_await s.until("given", [&] { return s.outcome_of(gift) == "done"; });
-        CHECK(s.remote_buyer("111111111").recovery == "20");
-        CHECK(s.count_at_device_limit() == 0);
-        CHECK(s.grant_states_of(s.ann, 11) == "confirmed");
+        const auto gift = co_await school.request_devices(std::nullopt);
+        co_await school.until("given", [&] { return school.outcome_of(gift) == "done"; });
+        CHECK(school.remote_buyer("111111111").recovery == "20");
+        CHECK(school.count_at_device_limit() == 0);
+        CHECK(school.grant_states_of(school.ann, 11) == "confirmed");
     });
-    CHECK(s.stub.calls["updatebuyer"] == 1);
+    CHECK(school.stub.calls["updatebuyer"] == 1);
 }
 
 TEST_CASE("a page's own repair is backfill, and repeats a buyer's call once an hour")
 {
-    school s;
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
-        s.repair_reason = "automatic";
+    school school;
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
+        school.repair_reason = "automatic";
         for (const auto* age : {"59 minutes", "61 minutes"}) {
-            CHECK(s.remote_buyer("111111111").added == 1);
-            s.sql(std::string("update access.buyers set repeated_at = now() - interval '") + age + "'");
-            const auto id = co_await s.request_devices(11);
-            co_await s.until("repaired", [&] { return s.outcome_of(id) == "done"; });
+            CHECK(school.remote_buyer("111111111").added == 1);
+            school.sql(std::string("update access.buyers set repeated_at = now() - interval '") + age + "'");
+            const auto id = co_await school.request_devices(11);
+            co_await school.until("repaired", [&] { return school.outcome_of(id) == "done"; });
         }
-        CHECK(s.remote_buyer("111111111").added == 2);
-        CHECK(s.query_value("select priority from access.buyers") == "backfill");
+        CHECK(school.remote_buyer("111111111").added == 2);
+        CHECK(school.query_value("select priority from access.buyers") == "backfill");
     });
 }
 
 TEST_CASE("a stalled player repeats its buyer's call once a minute, until a repeat has added devices")
 {
-    school s;
+    school school;
     const auto stall = [&](bool a_minute_later) -> async::task<void> {
         if (a_minute_later)
-            s.sql("update access.buyers set repeated_at = now() - interval '61 seconds'");
-        const auto id = co_await s.request_devices(11);
-        co_await s.until("repaired", [&] { return s.outcome_of(id) == "done"; });
+            school.sql("update access.buyers set repeated_at = now() - interval '61 seconds'");
+        const auto id = co_await school.request_devices(11);
+        co_await school.until("repaired", [&] { return school.outcome_of(id) == "done"; });
     };
     const std::string reported = "select count(*) from access.audit_findings where kind = 'repeats_stopped'";
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
-        s.stub.buyers["SUB11"].clear(); // as after a false "Success"
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
+        school.stub.buyers["SUB11"].clear(); // as after a false "Success"
         co_await stall(false);
         co_await stall(false);
-        CHECK(s.remote_buyer("111111111").added == 1);
-        CHECK(s.query_number(reported) == 0);
+        CHECK(school.remote_buyer("111111111").added == 1);
+        CHECK(school.query_number(reported) == 0);
 
-        s.remote_buyer("111111111").recovery = "40";
+        school.remote_buyer("111111111").recovery = "40";
         co_await stall(true);
-        CHECK(s.query_number(reported) == 1);
+        CHECK(school.query_number(reported) == 1);
         co_await stall(true);
-        CHECK(s.remote_buyer("111111111").added == 2);
-        CHECK(s.stub.calls["updatebuyer"] == 1);
+        CHECK(school.remote_buyer("111111111").added == 2);
+        CHECK(school.stub.calls["updatebuyer"] == 1);
     });
 }
 
 TEST_CASE("a lost call for more devices is retried")
 {
-    school s;
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
-        s.remote_buyer("111111111").recovery = "0";
-        co_await s.run_audit();
-        CHECK(s.count_at_device_limit() == 1);
-        s.stub.next = {failure_mode::cut_before};
-        const auto gift = co_await s.request_devices(std::nullopt);
-        co_await s.until("asked for", [&] { return s.stub.calls["updatebuyer"] == 1; });
-        s.expire_call_claims();
-        co_await s.until("given", [&] { return s.outcome_of(gift) == "done"; });
-        CHECK(s.remote_buyer("111111111").recovery == "20");
+    school school;
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
+        school.remote_buyer("111111111").recovery = "0";
+        co_await school.run_audit();
+        CHECK(school.count_at_device_limit() == 1);
+        school.stub.next = {failure_mode::truncated_before};
+        const auto gift = co_await school.request_devices(std::nullopt);
+        co_await school.until("asked for", [&] { return school.stub.calls["updatebuyer"] == 1; });
+        school.expire_call_claims();
+        co_await school.until("given", [&] { return school.outcome_of(gift) == "done"; });
+        CHECK(school.remote_buyer("111111111").recovery == "20");
     });
-    CHECK(s.stub.calls["updatebuyer"] == 2);
+    CHECK(school.stub.calls["updatebuyer"] == 2);
 }
 
 TEST_CASE("a new buyer that Boomstream gave no devices gets the subscription's device limit")
 {
-    school s;
-    s.stub.first_recovery = "0";
-    s.stub.activation = 7;
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
-        co_await s.until(
-            "number set", [&] { return s.remote_buyer("111111111").recovery == "7" && s.is_idle(); });
-        CHECK(s.count_at_device_limit() == 0);
+    school school;
+    school.stub.first_recovery = "0";
+    school.stub.activation = 7;
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
+        co_await school.until("number set",
+            [&] { return school.remote_buyer("111111111").recovery == "7" && school.is_idle(); });
+        CHECK(school.count_at_device_limit() == 0);
     });
-    CHECK(s.stub.calls["info"] == 1);
-    CHECK(s.stub.calls["updatebuyer"] == 1);
+    CHECK(school.stub.calls["info"] == 1);
+    CHECK(school.stub.calls["updatebuyer"] == 1);
 }
 
 TEST_CASE("a subscription without a device limit never reports it as reached")
 {
-    school s;
-    s.stub.first_recovery = "0";
-    s.stub.activation = 0;
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
-        co_await s.until("requested", [&] { return s.stub.calls["info"] == 1; });
-        co_await s.run_audit();
-        CHECK(s.count_at_device_limit() == 0);
+    school school;
+    school.stub.first_recovery = "0";
+    school.stub.activation = 0;
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
+        co_await school.until("requested", [&] { return school.stub.calls["info"] == 1; });
+        co_await school.run_audit();
+        CHECK(school.count_at_device_limit() == 0);
     });
-    CHECK(s.stub.calls["updatebuyer"] == 0);
+    CHECK(school.stub.calls["updatebuyer"] == 0);
 }
 
 TEST_CASE("pausing writes loses and fails nothing, and queued calls resume in order")
 {
-    school s;
-    s.settings.budget.concurrency = 1;
+    school school;
+    school.settings.budget.concurrency = 1;
     std::vector<std::string> codes{"111111111"};
     for (int i = 2; i <= 5; ++i) {
         codes.push_back(std::string(9, static_cast<char>('0' + i)));
-        s.add_user(100 + i, codes.back());
+        school.add_user(100 + i, codes.back());
     }
-    s.pause_writes();
-    s.run_scenario([&]() -> async::task<void> {
+    school.pause_writes();
+    school.run_scenario([&]() -> async::task<void> {
         for (int i = 1; i <= 4; ++i) {
-            co_await s.record_and_deliver_pass(100 + i, 11);
-            const std::function<bool()> waits = [&s, i] {
-                return s.query_number("select count(*) from access.v_grants where state = 'pending'") == i;
+            co_await school.record_and_deliver_pass(100 + i, 11);
+            const std::function<bool()> waits = [&school, i] {
+                return school.query_number("select count(*) from access.v_grants where state = 'pending'") ==
+                       i;
             };
-            co_await s.until("waits", waits);
+            co_await school.until("waits", waits);
         }
-        CHECK(s.query_number("select sum(unlock_count) from access.v_waiting_calls") == 4);
-        co_await s.run_audit(); // reads continue
-        CHECK(s.stub.count_changes() == 0);
-        CHECK(s.count_events("grant_failed") == 0);
+        CHECK(school.query_number("select sum(unlock_count) from access.v_waiting_calls") == 4);
+        co_await school.run_audit(); // reads continue
+        CHECK(school.stub.count_changes() == 0);
+        CHECK(school.count_events("grant_failed") == 0);
 
-        s.resume_writes();
-        co_await s.record_and_deliver_pass(105, 11); // a new pass does not jump the queue
-        co_await s.until("all open", [&] { return s.count_events("grant_issued") == 5 && s.is_idle(); });
-        CHECK(s.stub.changed == codes);
+        school.resume_writes();
+        co_await school.record_and_deliver_pass(105, 11); // a new pass does not jump the queue
+        co_await school.until(
+            "all open", [&] { return school.count_events("grant_issued") == 5 && school.is_idle(); });
+        CHECK(school.stub.changed == codes);
     });
 }
 
 TEST_CASE("an external buyer is listed and left unchanged until it is imported")
 {
-    school s;
-    s.sql("delete from learning.lesson_progress"); // Ann has passed nothing
-    s.remote_buyer("777777777").email = s.email_of(s.ann);
-    s.remote_buyer("888888888").email = "zoe@example.net";
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.run_audit();
-        CHECK(
-            s.query_number("select buyers from access.v_audit_findings where kind = 'external_buyers'") == 2);
-        CHECK(s.stub.count_changes() == 0);
+    school school;
+    school.sql("delete from learning.lesson_progress"); // Ann has passed nothing
+    school.remote_buyer("777777777").email = school.email_of(school.ann);
+    school.remote_buyer("888888888").email = "zoe@example.net";
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.run_audit();
+        CHECK(school.query_number(
+                  "select buyers from access.v_audit_findings where kind = 'external_buyers'") == 2);
+        CHECK(school.stub.count_changes() == 0);
 
         // What the student could watch stays unlocked, now by their own code.
-        const auto kept = co_await s.request_import("keep");
-        CHECK(kept == "done");
-        co_await s.wait_for_grant_state(s.ann, 11, "confirmed");
-        co_await s.until("replaced", [&] { return !s.stub.has_buyer("SUB11", "777777777") && s.is_idle(); });
-        CHECK(s.stub.has_buyer("SUB11", "111111111"));
-        CHECK(s.decision_reason(s.ann, 11) == "stays_open");
+        const auto import_outcome = co_await school.request_import("keep");
+        CHECK(import_outcome == "done");
+        co_await school.wait_for_grant_state(school.ann, 11, "confirmed");
+        co_await school.until(
+            "replaced", [&] { return !school.stub.has_buyer("SUB11", "777777777") && school.is_idle(); });
+        CHECK(school.stub.has_buyer("SUB11", "111111111"));
+        CHECK(school.decision_reason(school.ann, 11) == "stays_open");
 
-        const auto left = co_await s.request_import("leave");
+        const auto left = co_await school.request_import("leave");
         CHECK(left == "done");
-        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
-        CHECK(s.stub.has_buyer("SUB11", "888888888"));
-        co_await s.run_audit(); // and it is not reported again
-        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
+        CHECK(school.query_value("select kind from access.v_audit_findings") == "(none)");
+        CHECK(school.stub.has_buyer("SUB11", "888888888"));
+        co_await school.run_audit(); // and it is not reported again
+        CHECK(school.query_value("select kind from access.v_audit_findings") == "(none)");
     });
 }
 
 TEST_CASE("a buyer imported under the rules is deleted if no rule grants access")
 {
-    school s;
-    s.sql("delete from learning.lesson_progress");
-    s.remote_buyer("777777777").email = s.email_of(s.ann);
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.run_audit();
-        const auto taken = co_await s.request_import("rules");
+    school school;
+    school.sql("delete from learning.lesson_progress");
+    school.remote_buyer("777777777").email = school.email_of(school.ann);
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.run_audit();
+        const auto taken = co_await school.request_import("rules");
         CHECK(taken == "done");
-        co_await s.until("closed", [&] { return s.stub.count_buyers("SUB11") == 0 && s.is_idle(); });
-        CHECK(s.decision_reason(s.ann, 11) == "not_passed");
+        co_await school.until(
+            "closed", [&] { return school.stub.count_buyers("SUB11") == 0 && school.is_idle(); });
+        CHECK(school.decision_reason(school.ann, 11) == "not_passed");
     });
 }
 
 TEST_CASE("a grant succeeds without changing an existing buyer with the same email and another code")
 {
-    school s;
-    s.stub.keeps_old_code = true;
-    s.remote_buyer("777777777").email = s.email_of(s.ann);
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
-        CHECK(s.stub.has_buyer("SUB11", "777777777"));
-        CHECK(s.stub.has_buyer("SUB11", "111111111"));
-        CHECK(s.count_events("grant_failed") == 0);
+    school school;
+    school.stub.keeps_old_code = true;
+    school.remote_buyer("777777777").email = school.email_of(school.ann);
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
+        CHECK(school.stub.has_buyer("SUB11", "777777777"));
+        CHECK(school.stub.has_buyer("SUB11", "111111111"));
+        CHECK(school.count_events("grant_failed") == 0);
     });
-    CHECK(s.stub.calls["addbuyer"] == 2);
-    CHECK(s.stub.count_buyers("SUB11") == 2);
+    CHECK(school.stub.calls["addbuyer"] == 2);
+    CHECK(school.stub.count_buyers("SUB11") == 2);
 }
 
 TEST_CASE("a deleted subscription is reported as long as the course uses it")
 {
-    school s;
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
-        s.stub.next_lists = {failure_mode::not_found};
-        co_await s.run_audit();
-        CHECK(s.query_value("select kind || ' ' || subscription_code from access.v_audit_findings") ==
+    school school;
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
+        school.stub.next_lists = {failure_mode::not_found};
+        co_await school.run_audit();
+        CHECK(school.query_value("select kind || ' ' || subscription_code from access.v_audit_findings") ==
               "subscription_gone SUB11");
-        s.stub.buyers["SUB11"].clear(); // It is created again, without its buyers.
-        co_await s.run_audit();
-        co_await s.until("restored", [&] {
-            return s.stub.count_buyers("SUB11") == 1 &&
-                   s.query_number("select count(*) from access.audits where finished_at is null") == 0 &&
-                   s.is_idle();
+        school.stub.buyers["SUB11"].clear(); // It is created again, without its buyers.
+        co_await school.run_audit();
+        co_await school.until("restored", [&] {
+            return school.stub.count_buyers("SUB11") == 1 &&
+                   school.query_number("select count(*) from access.audits where finished_at is null") == 0 &&
+                   school.is_idle();
         });
-        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
+        CHECK(school.query_value("select kind from access.v_audit_findings") == "(none)");
 
         // Nor is it reported once the videos and the students have moved to another one.
-        s.stub.next_lists = {failure_mode::not_found};
-        co_await s.run_audit();
-        CHECK(s.query_value("select kind from access.v_audit_findings") == "subscription_gone");
+        school.stub.next_lists = {failure_mode::not_found};
+        co_await school.run_audit();
+        CHECK(school.query_value("select kind from access.v_audit_findings") == "subscription_gone");
         for (const std::string table : {"catalog.lesson_media", "access.grants"})
-            s.sql("update " + table + " set subscription_code = 'OTHER'");
-        events::lesson_media_changed e;
-        e.course_id = course_id;
-        e.lesson_ids = {11};
-        co_await s.deliver(e);
-        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
+            school.sql("update " + table + " set subscription_code = 'OTHER'");
+        events::lesson_media_changed event;
+        event.course_id = course_id;
+        event.lesson_ids = {11};
+        co_await school.deliver(event);
+        CHECK(school.query_value("select kind from access.v_audit_findings") == "(none)");
     });
 }
 
 TEST_CASE("lost buyers are reported until an audit finds them all")
 {
-    school s;
-    s.add_user(102, "222222222");
-    s.write_pass(102, 11);
-    s.run_scenario([&]() -> async::task<void> {
-        s.mark_all_dirty();
-        co_await s.until("open", [&] { return s.stub.count_buyers("SUB11") == 2 && s.is_idle(); });
-        const auto there = s.stub.buyers["SUB11"];
-        s.stub.buyers["SUB11"].clear();
-        co_await s.request_audit(false, 1);
-        co_await s.until("one is left", [&] {
-            return s.query_value("select kind || ' ' || buyers from access.v_audit_findings") ==
+    school school;
+    school.add_user(102, "222222222");
+    school.write_pass(102, 11);
+    school.run_scenario([&]() -> async::task<void> {
+        school.mark_all_dirty();
+        co_await school.until(
+            "open", [&] { return school.stub.count_buyers("SUB11") == 2 && school.is_idle(); });
+        const auto provider_buyers = school.stub.buyers["SUB11"];
+        school.stub.buyers["SUB11"].clear();
+        co_await school.request_audit(false, 1);
+        co_await school.until("one is left", [&] {
+            return school.query_value("select kind || ' ' || buyers from access.v_audit_findings") ==
                        "buyers_missing 1" &&
-                   s.is_idle();
+                   school.is_idle();
         });
-        s.stub.buyers["SUB11"] = there;
-        co_await s.run_audit();
-        CHECK(s.query_value("select kind from access.v_audit_findings") == "(none)");
+        school.stub.buyers["SUB11"] = provider_buyers;
+        co_await school.run_audit();
+        CHECK(school.query_value("select kind from access.v_audit_findings") == "(none)");
     });
 }
 
 TEST_CASE("a buyer that is lost again after its repair is reported until an audit finds it")
 {
-    school s;
+    school school;
     const auto findings = [&] {
-        return s.query_value("select kind || ' ' || buyers from access.v_audit_findings");
+        return school.query_value("select kind || ' ' || buyers from access.v_audit_findings");
     };
     const auto lose_and_repair = [&]() -> async::task<void> {
-        s.stub.buyers["SUB11"].clear();
-        co_await s.request_audit(false, 10);
-        co_await s.until("repaired", [&] { return s.stub.count_buyers("SUB11") == 1 && s.is_idle(); });
+        school.stub.buyers["SUB11"].clear();
+        co_await school.request_audit(false, 10);
+        co_await school.until(
+            "repaired", [&] { return school.stub.count_buyers("SUB11") == 1 && school.is_idle(); });
     };
-    s.run_scenario([&]() -> async::task<void> {
-        co_await s.unlock_lesson();
+    school.run_scenario([&]() -> async::task<void> {
+        co_await school.unlock_lesson();
         co_await lose_and_repair();
         CHECK(findings() == "(none)");
         co_await lose_and_repair();
-        co_await s.until("reported", [&] { return findings() == "buyers_missing 1"; });
-        co_await s.run_audit();
+        co_await school.until("reported", [&] { return findings() == "buyers_missing 1"; });
+        co_await school.run_audit();
         CHECK(findings() == "(none)");
     });
 }

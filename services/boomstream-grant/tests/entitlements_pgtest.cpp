@@ -45,10 +45,10 @@ struct shop : world
 
     async::task<void> publish_change()
     {
-        events::entitlement_changed e;
-        e.user_id = anna;
-        e.course_id = course_id;
-        co_await deliver(e);
+        events::entitlement_changed event;
+        event.user_id = anna;
+        event.course_id = course_id;
+        co_await deliver(event);
     }
 
     // "null": the whole course.
@@ -66,11 +66,11 @@ struct shop : world
         sql("delete from shop.v_reserved_courses; insert into shop.v_reserved_courses select " +
             std::to_string(course_id) + ", now() - d * interval '1 day', '/shop', '" + free_lessons +
             "' from (select " + std::to_string(days) + " as d) given where d > 0");
-        events::access_rule_changed e;
-        e.course_id = course_id;
-        e.scope = "course";
-        e.scope_id = course_id;
-        co_await deliver(e);
+        events::access_rule_changed event;
+        event.course_id = course_id;
+        event.scope = "course";
+        event.scope_id = course_id;
+        co_await deliver(event);
     }
     async::task<void> revoke_purchase()
     {
@@ -85,195 +85,196 @@ TEST_CASE(
     "a purchased lesson unlocks without Stepik, locks when the purchase ends, and unlocks with the next "
     "one")
 {
-    shop w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.buy("11");
-        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        CHECK(w.query_value("select cause || priority || entitled_by from access.v_grants") ==
+    shop shop;
+    shop.run_scenario([&]() -> async::task<void> {
+        co_await shop.buy("11");
+        co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
+        CHECK(shop.query_value("select cause || priority || entitled_by from access.v_grants") ==
               "entitledfreshshop");
-        CHECK(w.decision_reason(w.anna, 11) == "entitled");
-        CHECK(w.grant_states_of(w.anna, 12) == "(none)");
+        CHECK(shop.decision_reason(shop.anna, 11) == "entitled");
+        CHECK(shop.grant_states_of(shop.anna, 12) == "(none)");
 
-        co_await w.revoke_purchase();
-        co_await w.wait_for_grant_state(w.anna, 11, "revoked");
-        CHECK(w.stub.count_buyers("SUB11") == 0);
-        CHECK(w.query_value("select revoked_by || ': ' || revoke_reason from access.v_grants") ==
+        co_await shop.revoke_purchase();
+        co_await shop.wait_for_grant_state(shop.anna, 11, "revoked");
+        CHECK(shop.stub.count_buyers("SUB11") == 0);
+        CHECK(shop.query_value("select revoked_by || ': ' || revoke_reason from access.v_grants") ==
               "shop: The entitlement that granted access has ended.");
-        CHECK(w.decision_reason(w.anna, 11) == "no_stepik_account"); // as for everybody
+        CHECK(shop.decision_reason(shop.anna, 11) == "no_stepik_account"); // as for everybody
 
-        co_await w.buy("null");
-        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
+        co_await shop.buy("null");
+        co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
+        co_await shop.wait_for_grant_state(shop.anna, 12, "confirmed");
     });
-    CHECK(w.stub.count_buyers("SUB11") == 1);
-    CHECK(w.count_events("grant_issued") == 3);
-    CHECK(w.count_events("grant_revoked") == 1);
+    CHECK(shop.stub.count_buyers("SUB11") == 1);
+    CHECK(shop.count_events("grant_issued") == 3);
+    CHECK(shop.count_events("grant_revoked") == 1);
 }
 
 TEST_CASE("a canary grant is added and revoked at Boomstream without publishing events")
 {
-    shop w;
-    w.source = "canary";
-    const auto trial = [&w] { return w.query_value("select state from access.v_trials"); };
-    w.run_scenario([&]() -> async::task<void> {
+    shop shop;
+    shop.source = "canary";
+    const auto trial = [&shop] { return shop.query_value("select state from access.v_trials"); };
+    shop.run_scenario([&]() -> async::task<void> {
         for (int round = 0; round < 2; ++round) {
-            co_await w.buy("11");
-            co_await w.until("open", [&] { return trial() == "confirmed"; });
-            CHECK(w.stub.count_buyers("SUB11") == 1);
-            CHECK(w.query_number("select count(*) from access.v_grants") == 0);
-            co_await w.revoke_purchase();
-            co_await w.until("closed", [&] { return trial() == "revoked"; });
-            CHECK(w.stub.count_buyers("SUB11") == 0);
+            co_await shop.buy("11");
+            co_await shop.until("open", [&] { return trial() == "confirmed"; });
+            CHECK(shop.stub.count_buyers("SUB11") == 1);
+            CHECK(shop.query_number("select count(*) from access.v_grants") == 0);
+            co_await shop.revoke_purchase();
+            co_await shop.until("closed", [&] { return trial() == "revoked"; });
+            CHECK(shop.stub.count_buyers("SUB11") == 0);
         }
     });
-    CHECK(w.count_events("grant_issued") + w.count_events("grant_revoked") == 0);
-    CHECK(w.query_number("select count(*) from access.buyers") == 1);
+    CHECK(shop.count_events("grant_issued") + shop.count_events("grant_revoked") == 0);
+    CHECK(shop.query_number("select count(*) from access.buyers") == 1);
 }
 
 TEST_CASE("a lesson passed or granted manually during a purchase stays unlocked when the purchase ends")
 {
-    shop w;
-    w.sql("update accounts.users set stepik_user_id = 101");
-    w.enrol(101);
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.buy("null");
-        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
-        co_await w.record_and_deliver_pass(101, 11);
-        co_await w.request_manual_change(w.anna, 12, true);
-        co_await w.until("they are the student's own", [&] {
-            return w.query_number("select count(*) from access.v_grants where entitled_by is null") == 2;
+    shop shop;
+    shop.sql("update accounts.users set stepik_user_id = 101");
+    shop.enrol(101);
+    shop.run_scenario([&]() -> async::task<void> {
+        co_await shop.buy("null");
+        co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
+        co_await shop.wait_for_grant_state(shop.anna, 12, "confirmed");
+        co_await shop.record_and_deliver_pass(101, 11);
+        co_await shop.request_manual_change(shop.anna, 12, true);
+        co_await shop.until("they are the student's own", [&] {
+            return shop.query_number("select count(*) from access.v_grants where entitled_by is null") == 2;
         });
-        co_await w.revoke_purchase();
-        co_await w.until("quiet", [&] { return w.is_idle(); });
-        CHECK(w.grant_states_of(w.anna, 11) == "confirmed");
-        CHECK(w.grant_states_of(w.anna, 12) == "confirmed");
-        CHECK(w.query_value("select string_agg(cause, ' ' order by lesson_id) from access.v_grants") ==
+        co_await shop.revoke_purchase();
+        co_await shop.until("quiet", [&] { return shop.is_idle(); });
+        CHECK(shop.grant_states_of(shop.anna, 11) == "confirmed");
+        CHECK(shop.grant_states_of(shop.anna, 12) == "confirmed");
+        CHECK(shop.query_value("select string_agg(cause, ' ' order by lesson_id) from access.v_grants") ==
               "on_pass manual");
     });
-    CHECK(w.stub.calls["deletebuyer"] == 0);
+    CHECK(shop.stub.calls["deletebuyer"] == 0);
 }
 
 TEST_CASE("in a paid course a pass unlocks a purchased lesson while the purchase is active")
 {
-    shop w;
-    w.sql("update accounts.users set stepik_user_id = 101");
-    w.enrol(101, "now() - interval '2 days'");
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.require_purchase(3, "{12}");
-        co_await w.record_and_deliver_pass(101, 11);
-        co_await w.until(
-            "it is to be bought", [&] { return w.decision_reason(w.anna, 11) == "purchase_required"; });
-        CHECK(w.decision_reason(w.anna, 12) == "not_passed"); // it is free
-        CHECK(w.grant_states_of(w.anna, 11) == "(none)");
+    shop shop;
+    shop.sql("update accounts.users set stepik_user_id = 101");
+    shop.enrol(101, "now() - interval '2 days'");
+    shop.run_scenario([&]() -> async::task<void> {
+        co_await shop.require_purchase(3, "{12}");
+        co_await shop.record_and_deliver_pass(101, 11);
+        co_await shop.until(
+            "it is to be bought", [&] { return shop.decision_reason(shop.anna, 11) == "purchase_required"; });
+        CHECK(shop.decision_reason(shop.anna, 12) == "not_passed"); // it is free
+        CHECK(shop.grant_states_of(shop.anna, 11) == "(none)");
 
-        co_await w.buy("null", true);
-        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        CHECK(w.decision_reason(w.anna, 11) == "passed");
-        CHECK(w.query_value("select cause || priority || entitled_by from access.v_grants") ==
+        co_await shop.buy("null", true);
+        co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
+        CHECK(shop.decision_reason(shop.anna, 11) == "passed");
+        CHECK(shop.query_value("select cause || priority || entitled_by from access.v_grants") ==
               "on_passfreshshop");
-        CHECK(w.decision_reason(w.anna, 12) == "not_passed");
-        co_await w.request_manual_change(w.anna, 12, true);
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
+        CHECK(shop.decision_reason(shop.anna, 12) == "not_passed");
+        co_await shop.request_manual_change(shop.anna, 12, true);
+        co_await shop.wait_for_grant_state(shop.anna, 12, "confirmed");
 
-        co_await w.revoke_purchase();
-        co_await w.wait_for_grant_state(w.anna, 11, "revoked");
-        CHECK(w.decision_reason(w.anna, 11) == "purchase_required");
-        CHECK(w.grant_states_of(w.anna, 12) == "confirmed"); // a manual grant
+        co_await shop.revoke_purchase();
+        co_await shop.wait_for_grant_state(shop.anna, 11, "revoked");
+        CHECK(shop.decision_reason(shop.anna, 11) == "purchase_required");
+        CHECK(shop.grant_states_of(shop.anna, 12) == "confirmed"); // a manual grant
 
-        co_await w.require_purchase(0);
-        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        co_await w.require_purchase(3);
-        co_await w.until("quiet", [&] { return w.is_idle(); });
-        CHECK(w.grant_states_of(w.anna, 11) == "confirmed"); // what is unlocked stays unlocked
-        co_await w.require_purchase(1);
-        co_await w.record_and_deliver_pass(101, 12);
-        co_await w.until(
-            "who joined before needs nothing", [&] { return w.decision_reason(w.anna, 12) == "passed"; });
+        co_await shop.require_purchase(0);
+        co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
+        co_await shop.require_purchase(3);
+        co_await shop.until("quiet", [&] { return shop.is_idle(); });
+        CHECK(shop.grant_states_of(shop.anna, 11) == "confirmed"); // what is unlocked stays unlocked
+        co_await shop.require_purchase(1);
+        co_await shop.record_and_deliver_pass(101, 12);
+        co_await shop.until("who joined before needs nothing",
+            [&] { return shop.decision_reason(shop.anna, 12) == "passed"; });
     });
 }
 
 TEST_CASE("an expired purchase locks its lesson without an event")
 {
-    shop w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.buy("11");
-        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        w.sql("update shop.v_entitlements set until = now() + interval '1 hour'");
-        co_await w.publish_change();
-        co_await w.until("its end is noted", [&] {
-            return w.query_number("select count(*) from access.students where recheck_at > now()") == 1;
+    shop shop;
+    shop.run_scenario([&]() -> async::task<void> {
+        co_await shop.buy("11");
+        co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
+        shop.sql("update shop.v_entitlements set until = now() + interval '1 hour'");
+        co_await shop.publish_change();
+        co_await shop.until("its end is noted", [&] {
+            return shop.query_number("select count(*) from access.students where recheck_at > now()") == 1;
         });
-        w.sql("update shop.v_entitlements set until = now(); update access.students set recheck_at = now()");
-        co_await enqueue_due_students(w.daemons[0]->context);
-        co_await w.wait_for_grant_state(w.anna, 11, "revoked");
+        shop.sql(
+            "update shop.v_entitlements set until = now(); update access.students set recheck_at = now()");
+        co_await enqueue_due_students(shop.daemons[0]->context);
+        co_await shop.wait_for_grant_state(shop.anna, 11, "revoked");
     });
-    CHECK(w.stub.count_buyers("SUB11") == 0);
+    CHECK(shop.stub.count_buyers("SUB11") == 0);
 }
 
 TEST_CASE("a purchase that ends during a Boomstream call has its grant revoked")
 {
-    shop w;
-    w.stub.latency = 300ms;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.buy("11");
-        co_await w.until("requested", [&] { return w.stub.calls["addbuyer"] >= 1; });
-        co_await w.revoke_purchase();
-        co_await w.wait_for_grant_state(w.anna, 11, "revoked");
+    shop shop;
+    shop.stub.latency = 300ms;
+    shop.run_scenario([&]() -> async::task<void> {
+        co_await shop.buy("11");
+        co_await shop.until("requested", [&] { return shop.stub.calls["addbuyer"] >= 1; });
+        co_await shop.revoke_purchase();
+        co_await shop.wait_for_grant_state(shop.anna, 11, "revoked");
     });
-    CHECK(w.stub.count_buyers("SUB11") == 0);
+    CHECK(shop.stub.count_buyers("SUB11") == 0);
 }
 
 TEST_CASE("a video attached later unlocks for buyers of its lesson")
 {
-    shop w;
-    w.add_lesson(13);
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.buy("13");
-        co_await w.until("no video", [&] { return w.decision_reason(w.anna, 13) == "no_video"; });
-        w.attach_video(13, "MEDIA013", "SUB13");
+    shop shop;
+    shop.add_lesson(13);
+    shop.run_scenario([&]() -> async::task<void> {
+        co_await shop.buy("13");
+        co_await shop.until("no video", [&] { return shop.decision_reason(shop.anna, 13) == "no_video"; });
+        shop.attach_video(13, "MEDIA013", "SUB13");
         events::lesson_media_changed e;
         e.course_id = course_id;
-        co_await w.deliver(e);
-        co_await w.wait_for_grant_state(w.anna, 13, "confirmed");
+        co_await shop.deliver(e);
+        co_await shop.wait_for_grant_state(shop.anna, 13, "confirmed");
     });
 }
 
 TEST_CASE("grants survive the removal of their entitling slice, which controls them again when it returns")
 {
-    shop w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.buy("11");
-        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        w.unregister_shop_view();
-        co_await w.publish_change();
-        co_await w.until("quiet", [&] { return w.is_idle(); });
-        CHECK(w.grant_states_of(w.anna, 11) == "confirmed");
-        CHECK(w.decision_reason(w.anna, 11) == "stays_open");
+    shop shop;
+    shop.run_scenario([&]() -> async::task<void> {
+        co_await shop.buy("11");
+        co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
+        shop.unregister_shop_view();
+        co_await shop.publish_change();
+        co_await shop.until("quiet", [&] { return shop.is_idle(); });
+        CHECK(shop.grant_states_of(shop.anna, 11) == "confirmed");
+        CHECK(shop.decision_reason(shop.anna, 11) == "stays_open");
 
-        w.register_shop_view();
-        co_await w.publish_change();
-        co_await w.until(
-            "known again", [&] { return w.decision_reason(w.anna, 11) == "entitled" && w.is_idle(); });
-        co_await w.revoke_purchase();
-        co_await w.wait_for_grant_state(w.anna, 11, "revoked");
+        shop.register_shop_view();
+        co_await shop.publish_change();
+        co_await shop.until("known again",
+            [&] { return shop.decision_reason(shop.anna, 11) == "entitled" && shop.is_idle(); });
+        co_await shop.revoke_purchase();
+        co_await shop.wait_for_grant_state(shop.anna, 11, "revoked");
     });
 }
 
 TEST_CASE("a buyer of one lesson keeps its video when it moves, until the purchase ends")
 {
-    shop w;
-    w.add_lesson(13);
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.buy("11");
-        co_await w.wait_for_grant_state(w.anna, 11, "confirmed");
-        w.sql("update catalog.lesson_media set lesson_id = 13, former_lesson_ids = '{11}'"
-              " where lesson_id = 11; insert into catalog.video_moves values (247644, 11, 13, now())");
-        co_await w.deliver_media_changed();
-        co_await w.wait_for_grant_state(w.anna, 13, "confirmed");
+    shop shop;
+    shop.add_lesson(13);
+    shop.run_scenario([&]() -> async::task<void> {
+        co_await shop.buy("11");
+        co_await shop.wait_for_grant_state(shop.anna, 11, "confirmed");
+        shop.sql("update catalog.lesson_media set lesson_id = 13, former_lesson_ids = '{11}'"
+                 " where lesson_id = 11; insert into catalog.video_moves values (247644, 11, 13, now())");
+        co_await shop.deliver_media_changed();
+        co_await shop.wait_for_grant_state(shop.anna, 13, "confirmed");
 
-        co_await w.revoke_purchase();
-        co_await w.wait_for_grant_state(w.anna, 13, "revoked");
-        co_await w.until("the code is deleted", [&] { return w.stub.count_buyers("SUB11") == 0; });
+        co_await shop.revoke_purchase();
+        co_await shop.wait_for_grant_state(shop.anna, 13, "revoked");
+        co_await shop.until("the code is deleted", [&] { return shop.stub.count_buyers("SUB11") == 0; });
     });
 }

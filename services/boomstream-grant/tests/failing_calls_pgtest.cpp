@@ -56,7 +56,7 @@ struct failing_world : world
 TEST_CASE_METHOD(failing_world,
     "a grant or revocation that keeps failing is reported as a problem until it succeeds", "[failing]")
 {
-    const auto response = GENERATE(failure_mode::refuse_failed, failure_mode::cut_before);
+    const auto response = GENERATE(failure_mode::refuse_failed, failure_mode::truncated_before);
     run_scenario([&]() -> async::task<void> {
         stub.next.assign(1000, response);
         co_await record_and_deliver_pass(101, 11);

@@ -51,7 +51,7 @@ struct instance
           boomstream(web, client_settings_of(url, settings)), context(ex, pool, keys, boomstream, settings),
           video_metadata(context), runner(context, video_metadata)
     {
-        subscribe(subs, ex, pool, keys);
+        subscribe(subscriptions, ex, pool, keys);
     }
 
     static db::settings pool_settings(const testkit::database& db)
@@ -90,7 +90,7 @@ struct instance
     worker_context context;
     video_metadata_sync video_metadata;
     job_runner runner;
-    events::subscriptions subs;
+    events::subscriptions subscriptions;
 };
 
 class world : public testkit::database
@@ -153,10 +153,11 @@ public:
         boomstream_api_key_ciphertext, default_subscription)
     values ($1, 'a course', 'admin', 'x', 'x', $2, nullif($3, '')))"};
         const auto row = std::to_string(id);
-        const auto box =
+        const auto ciphertext =
             keys.encrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, base::secret(key));
-        owner().transact(
-            [&](db::transaction& tx) { tx.exec(insert, id, db::bytea_param(box), default_subscription); });
+        owner().transact([&](db::transaction& tx) {
+            tx.exec(insert, id, db::bytea_param(ciphertext), default_subscription);
+        });
         sql("insert into learning.stepik_modules (course_id, module_id, position, title) values (" + row +
             ", 1, 1, 'm')");
     }
@@ -167,9 +168,9 @@ public:
             "update catalog.courses set boomstream_api_key_ciphertext = $2, updated_at = now() "
             "where course_id = $1"};
         const auto row = std::to_string(id);
-        const auto box =
+        const auto ciphertext =
             keys.encrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, base::secret(key));
-        owner().transact([&](db::transaction& tx) { tx.exec(update, id, db::bytea_param(box)); });
+        owner().transact([&](db::transaction& tx) { tx.exec(update, id, db::bytea_param(ciphertext)); });
     }
 
     void add_lesson(std::int64_t id, int tasks = 2, std::int64_t course = course_id)
@@ -284,16 +285,18 @@ public:
     // --- Events ---
 
     template <events::event E>
-    async::task<void> deliver(E event, std::string queue = "boomstream-grant.changes", std::size_t to = 0)
+    async::task<void> deliver(
+        E event, std::string queue = "boomstream-grant.changes", std::size_t daemon_index = 0)
     {
         const auto envelope = events::wrap("test", event);
-        co_await deliver_envelope(envelope, std::move(queue), to);
+        co_await deliver_envelope(envelope, std::move(queue), daemon_index);
     }
 
-    async::task<void> deliver_envelope(events::envelope envelope, std::string queue, std::size_t to = 0)
+    async::task<void> deliver_envelope(
+        events::envelope envelope, std::string queue, std::size_t daemon_index = 0)
     {
-        auto& subs = daemons.at(to)->subs;
-        const auto* entry = subs.find(queue, envelope.type, envelope.version);
+        auto& subscriptions = daemons.at(daemon_index)->subscriptions;
+        const auto* entry = subscriptions.find(queue, envelope.type, envelope.version);
         REQUIRE(entry);
         events::message_context context;
         context.envelope = std::move(envelope);
@@ -326,11 +329,12 @@ public:
         });
     }
 
-    async::task<void> record_and_deliver_pass(std::int64_t stepik_id, std::int64_t lesson, std::size_t to = 0)
+    async::task<void> record_and_deliver_pass(
+        std::int64_t stepik_id, std::int64_t lesson, std::size_t daemon_index = 0)
     {
         write_pass(stepik_id, lesson);
         auto e = pass_event(stepik_id, lesson);
-        co_await deliver(e, "boomstream-grant.passes", to);
+        co_await deliver(e, "boomstream-grant.passes", daemon_index);
     }
 
     // The student buys the whole course in the shop, or gets a refund.
@@ -430,19 +434,19 @@ public:
 
     // Waits; a failure names what was waited for.
     async::task<void> until(
-        std::string what, std::function<bool()> done, std::chrono::milliseconds limit = 30s)
+        std::string description, std::function<bool()> condition, std::chrono::milliseconds limit = 30s)
     {
-        const bool came = co_await testkit::eventually_async(limit, std::move(done));
-        INFO("waited for: " << what << "\ngrants: " << dump_table("grants") << "\nbuyers: "
+        const bool is_met = co_await testkit::eventually_async(limit, std::move(condition));
+        INFO("waited for: " << description << "\ngrants: " << dump_table("grants") << "\nbuyers: "
                             << dump_table("buyers") << "\nrequests: " << dump_table("requests"));
-        REQUIRE(came);
+        REQUIRE(is_met);
     }
     async::task<void> wait_for_grant_state(base::uuid user, std::int64_t lesson, std::string expected)
     {
-        const std::function<bool()> reached = [this, user, lesson, expected] {
+        const std::function<bool()> has_expected_state = [this, user, lesson, expected] {
             return grant_states_of(user, lesson) == expected;
         };
-        co_await until("lesson " + std::to_string(lesson) + " " + expected, reached);
+        co_await until("lesson " + std::to_string(lesson) + " " + expected, has_expected_state);
     }
     // Checks videos until the course's first key has seen a subscription.
     async::task<void> wait_until_seen(std::int64_t course)

@@ -34,78 +34,79 @@ struct old_cohort : world
 
 TEST_CASE("an archived course gives a replaced video to those who had the lesson, and to nobody else")
 {
-    old_cohort w;
-    const auto boris = w.add_user(102, "222222222");
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.unlock_and_archive();
-        w.write_pass(102, 11);
-        w.sql(
+    old_cohort cohort;
+    const auto boris = cohort.add_user(102, "222222222");
+    cohort.run_scenario([&]() -> async::task<void> {
+        co_await cohort.unlock_and_archive();
+        cohort.write_pass(102, 11);
+        cohort.sql(
             "update catalog.lesson_media set boom_media = 'MEDIANEW', subscription_code = 'NEW' where lesson_id = 11");
-        co_await w.deliver_media_changed();
-        co_await w.until("replaced", [&] {
-            return w.stub.count_buyers("NEW") == 1 && w.stub.count_buyers("SUB11") == 0 &&
-                   w.decision_reason(boris, 11) == "course_paused";
+        co_await cohort.deliver_media_changed();
+        co_await cohort.until("replaced", [&] {
+            return cohort.stub.count_buyers("NEW") == 1 && cohort.stub.count_buyers("SUB11") == 0 &&
+                   cohort.decision_reason(boris, 11) == "course_paused";
         });
-        CHECK(w.grant_states_of(boris, 11) == "(none)");
+        CHECK(cohort.grant_states_of(boris, 11) == "(none)");
     });
 }
 
 TEST_CASE("an archived course restores a buyer that Boomstream has lost")
 {
-    old_cohort w;
-    w.add_course(course_id + 1);
-    w.sql("update catalog.courses set connected_at = now() - interval '1 year'");
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.unlock_and_archive();
-        w.stub.buyers["SUB11"].clear();
-        co_await request_daily_audits(w.daemons[0]->context);
-        CHECK(w.query_value("select string_agg(distinct course_id::text, ' ') from access.audits") ==
+    old_cohort cohort;
+    cohort.add_course(course_id + 1);
+    cohort.sql("update catalog.courses set connected_at = now() - interval '1 year'");
+    cohort.run_scenario([&]() -> async::task<void> {
+        co_await cohort.unlock_and_archive();
+        cohort.stub.buyers["SUB11"].clear();
+        co_await request_daily_audits(cohort.daemons[0]->context);
+        CHECK(cohort.query_value("select string_agg(distinct course_id::text, ' ') from access.audits") ==
               std::to_string(course_id)); // nobody has a video of the other course
-        co_await w.until("restored", [&] { return w.stub.count_buyers("SUB11") == 1; });
+        co_await cohort.until("restored", [&] { return cohort.stub.count_buyers("SUB11") == 1; });
     });
 }
 
 TEST_CASE("an archived course notices that its key was revoked")
 {
-    old_cohort w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.unlock_and_archive();
-        w.sql("insert into catalog.subscriptions (course_id, subscription_code, kind)"
-              " select course_id, 'SUB11', 'group' from catalog.courses on conflict do nothing;"
-              "update access.provider_health set next_subscription_check_at = now()");
-        w.stub.key = "another-key";
-        co_await start_subscription_check(w.daemons[0]->context);
-        co_await w.until("reported", [&] {
-            return w.query_value("select count(*) from catalog.v_open_problems where kind = 'boomstream'") ==
-                   "1";
+    old_cohort cohort;
+    cohort.run_scenario([&]() -> async::task<void> {
+        co_await cohort.unlock_and_archive();
+        cohort.sql("insert into catalog.subscriptions (course_id, subscription_code, kind)"
+                   " select course_id, 'SUB11', 'group' from catalog.courses on conflict do nothing;"
+                   "update access.provider_health set next_subscription_check_at = now()");
+        cohort.stub.key = "another-key";
+        co_await start_subscription_check(cohort.daemons[0]->context);
+        co_await cohort.until("reported", [&] {
+            return cohort.query_value(
+                       "select count(*) from catalog.v_open_problems where kind = 'boomstream'") == "1";
         });
     });
 }
 
 TEST_CASE("an archived course unlocks for a new account what its Stepik ID had, and nothing new")
 {
-    old_cohort w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.unlock_and_archive();
-        w.sql("update accounts.users set stepik_user_id = null; delete from accounts.former_stepik_links");
-        const auto heir = w.add_user(101, "222222222");
-        co_await w.record_and_deliver_pass(101, 13);
-        co_await w.wait_for_grant_state(heir, 11, "confirmed");
-        CHECK(w.grant_states_of(heir, 13) == "(none)");
+    old_cohort cohort;
+    cohort.run_scenario([&]() -> async::task<void> {
+        co_await cohort.unlock_and_archive();
+        cohort.sql(
+            "update accounts.users set stepik_user_id = null; delete from accounts.former_stepik_links");
+        const auto heir = cohort.add_user(101, "222222222");
+        co_await cohort.record_and_deliver_pass(101, 13);
+        co_await cohort.wait_for_grant_state(heir, 11, "confirmed");
+        CHECK(cohort.grant_states_of(heir, 13) == "(none)");
     });
 }
 
 TEST_CASE("a pause withdraws the grants that still wait")
 {
-    old_cohort w;
-    w.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'a test')");
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.record_and_deliver_pass(101, 11);
-        co_await w.wait_for_grant_state(w.anna, 11, "pending");
-        w.sql("update catalog.courses set state = 'paused'; delete from accounts.boomstream_pause");
-        co_await w.deliver_media_changed();
-        co_await w.wait_for_grant_state(w.anna, 11, "(none)");
-        CHECK(w.query_value("select count(*) from access.v_waiting_buyers") == "0");
+    old_cohort cohort;
+    cohort.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('ops', 'a test')");
+    cohort.run_scenario([&]() -> async::task<void> {
+        co_await cohort.record_and_deliver_pass(101, 11);
+        co_await cohort.wait_for_grant_state(cohort.anna, 11, "pending");
+        cohort.sql("update catalog.courses set state = 'paused'; delete from accounts.boomstream_pause");
+        co_await cohort.deliver_media_changed();
+        co_await cohort.wait_for_grant_state(cohort.anna, 11, "(none)");
+        CHECK(cohort.query_value("select count(*) from access.v_waiting_buyers") == "0");
     });
-    CHECK(w.stub.calls["addbuyer"] == 0);
+    CHECK(cohort.stub.calls["addbuyer"] == 0);
 }

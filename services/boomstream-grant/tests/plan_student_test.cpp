@@ -115,130 +115,131 @@ struct one_lesson
 
 TEST_CASE("a new pass has fresh priority, even when a sweep found it")
 {
-    one_lesson w(courses::rule_kind::on_pass, call_priority::backfill);
-    w.pass_lesson();
-    const auto p = w.make_plan();
-    REQUIRE(p.grants.saved.size() == 1);
-    CHECK(p.grants.saved[0].priority == call_priority::fresh);
-    REQUIRE(p.buyers.added.size() == 1);
-    CHECK(p.buyers.added[0].row.priority == call_priority::fresh);
+    one_lesson fixture(courses::rule_kind::on_pass, call_priority::backfill);
+    fixture.pass_lesson();
+    const auto plan = fixture.make_plan();
+    REQUIRE(plan.grants.saved.size() == 1);
+    CHECK(plan.grants.saved[0].priority == call_priority::fresh);
+    REQUIRE(plan.buyers.added.size() == 1);
+    CHECK(plan.buyers.added[0].row.priority == call_priority::fresh);
 }
 
 TEST_CASE("a newly due after_days lesson has fresh priority, however the student was marked")
 {
-    const one_lesson w(courses::rule_kind::after_days, call_priority::backfill);
-    const auto p = w.make_plan();
+    const one_lesson fixture(courses::rule_kind::after_days, call_priority::backfill);
+    const auto p = fixture.make_plan();
     REQUIRE(p.grants.saved.size() == 1);
     CHECK(p.grants.saved[0].priority == call_priority::fresh);
 }
 
 TEST_CASE("bulk unlocks by a rule are queued behind new passes")
 {
-    const one_lesson w(courses::rule_kind::on_enrollment, call_priority::backfill);
-    const auto p = w.make_plan();
+    const one_lesson fixture(courses::rule_kind::on_enrollment, call_priority::backfill);
+    const auto p = fixture.make_plan();
     REQUIRE(p.grants.saved.size() == 1);
     CHECK(p.grants.saved[0].priority == call_priority::backfill);
 }
 
 TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
 {
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
+    one_lesson fixture(courses::rule_kind::on_pass, call_priority::fresh);
     const auto before = GENERATE(call_priority::backfill, call_priority::fresh);
     const int failures = GENERATE(0, 1);
-    w.given_grant(failures > 0 ? grant_state::failed : grant_state::pending, before);
-    w.given_buyer({.course_id = 7, .priority = before, .due_at = now, .failures = failures});
-    w.pass_lesson();
-    const auto p = w.make_plan();
-    CHECK(p.grants.after.at({{7, 11}, "SUB11"}).priority == call_priority::fresh);
-    REQUIRE(p.buyers.rescheduled.size() == (before == call_priority::backfill ? 1U : 0U)); // its call with it
-    for (const auto& next_call : p.buyers.rescheduled)
+    fixture.given_grant(failures > 0 ? grant_state::failed : grant_state::pending, before);
+    fixture.given_buyer({.course_id = 7, .priority = before, .due_at = now, .failures = failures});
+    fixture.pass_lesson();
+    const auto plan = fixture.make_plan();
+    CHECK(plan.grants.after.at({{7, 11}, "SUB11"}).priority == call_priority::fresh);
+    REQUIRE(
+        plan.buyers.rescheduled.size() == (before == call_priority::backfill ? 1U : 0U)); // its call with it
+    for (const auto& next_call : plan.buyers.rescheduled)
         CHECK(next_call.priority == call_priority::fresh);
 }
 
 TEST_CASE("a stricter rule withdraws a waiting grant and its unlock, unless its call has been attempted")
 {
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    w.pass_lesson();
-    w.record_unlocks();
+    one_lesson fixture(courses::rule_kind::on_pass, call_priority::fresh);
+    fixture.pass_lesson();
+    fixture.record_unlocks();
     const bool was_attempted = GENERATE(false, true);
     if (was_attempted)
-        send_unlocks(w.anna.progress[7].history, 11);
-    w.given_grant(grant_state::pending);
-    w.course.add_rule("lesson", 11, courses::rule_kind::manual);
-    w.course.state = GENERATE(courses::course_state::connected, courses::course_state::paused);
-    CHECK(w.make_plan().grants.deleted.empty() == was_attempted);
-    CHECK(w.make_plan().unlocks.withdrawn.empty() == was_attempted);
+        send_unlocks(fixture.anna.progress[7].history, 11);
+    fixture.given_grant(grant_state::pending);
+    fixture.course.add_rule("lesson", 11, courses::rule_kind::manual);
+    fixture.course.state = GENERATE(courses::course_state::connected, courses::course_state::paused);
+    CHECK(fixture.make_plan().grants.deleted.empty() == was_attempted);
+    CHECK(fixture.make_plan().unlocks.withdrawn.empty() == was_attempted);
 }
 
 TEST_CASE("a video moves to another lesson with the student who waits for its code")
 {
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    w.pass_lesson();
-    w.record_unlocks();
-    w.move_video(11, 12);
-    CHECK(w.lessons_granted() == std::vector<std::int64_t>{12});
+    one_lesson fixture(courses::rule_kind::on_pass, call_priority::fresh);
+    fixture.pass_lesson();
+    fixture.record_unlocks();
+    fixture.move_video(11, 12);
+    CHECK(fixture.lessons_granted() == std::vector<std::int64_t>{12});
 
-    w.record_unlocks();
-    w.move_video(12, 13);
-    w.course.add_part(12, "MEDIA012", "SUB11");
-    CHECK(w.lessons_granted() == std::vector<std::int64_t>{12, 13});
+    fixture.record_unlocks();
+    fixture.move_video(12, 13);
+    fixture.course.add_part(12, "MEDIA012", "SUB11");
+    CHECK(fixture.lessons_granted() == std::vector<std::int64_t>{12, 13});
 }
 
 TEST_CASE("the buyer of one lesson gets its moved video, until the purchase ends")
 {
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    auto& purchase = w.anna.progress[7].entitlements.emplace_back();
+    one_lesson fixture(courses::rule_kind::on_pass, call_priority::fresh);
+    auto& purchase = fixture.anna.progress[7].entitlements.emplace_back();
     purchase.lesson_id = 11;
     purchase.slice = "shop";
-    const auto before_move = w.make_plan();
-    w.move_video(11, 12);
-    CHECK(w.lessons_granted().empty()); // bought after the move
+    const auto before_move = fixture.make_plan();
+    fixture.move_video(11, 12);
+    CHECK(fixture.lessons_granted().empty()); // bought after the move
 
-    store_unlocks(w.anna.progress[7].history, before_move);
-    const auto granted = w.make_plan().grants.saved;
+    store_unlocks(fixture.anna.progress[7].history, before_move);
+    const auto granted = fixture.make_plan().grants.saved;
     REQUIRE(granted.size() == 1);
     CHECK(granted[0].lesson_id == 12);
     CHECK(granted[0].entitled_by == "shop");
 
-    w.anna.progress[7].entitlements.clear();
-    CHECK(w.lessons_granted().empty());
+    fixture.anna.progress[7].entitlements.clear();
+    CHECK(fixture.lessons_granted().empty());
 }
 
 TEST_CASE("a buyer that waits in a paused course moves to a running course that needs it too")
 {
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    w.course.state = courses::course_state::paused;
-    auto& other = w.add_other_course();
-    w.course.sightings["SUB11"] = other.sightings["SUB11"] = sighting::current_key;
-    w.given_grant(grant_state::pending);
-    w.given_grant(grant_state::pending, call_priority::fresh, {8, 21});
-    w.given_buyer({.course_id = 7, .due_at = now});
-    w.pass_lesson();
-    w.anna.progress[8].enrolled = w.anna.progress[7].enrolled;
-    w.anna.progress[8].passed.emplace(21, w.anna.progress[7].passed.at(11));
-    const auto p = w.make_plan();
-    CHECK(p.buyers.dropped.size() == 1);
-    REQUIRE(p.buyers.added.size() == 1);
-    CHECK(p.buyers.added[0].row.course_id == 8);
+    one_lesson fixture(courses::rule_kind::on_pass, call_priority::fresh);
+    fixture.course.state = courses::course_state::paused;
+    auto& other = fixture.add_other_course();
+    fixture.course.sightings["SUB11"] = other.sightings["SUB11"] = sighting::current_key;
+    fixture.given_grant(grant_state::pending);
+    fixture.given_grant(grant_state::pending, call_priority::fresh, {8, 21});
+    fixture.given_buyer({.course_id = 7, .due_at = now});
+    fixture.pass_lesson();
+    fixture.anna.progress[8].enrolled = fixture.anna.progress[7].enrolled;
+    fixture.anna.progress[8].passed.emplace(21, fixture.anna.progress[7].passed.at(11));
+    const auto plan = fixture.make_plan();
+    CHECK(plan.buyers.dropped.size() == 1);
+    REQUIRE(plan.buyers.added.size() == 1);
+    CHECK(plan.buyers.added[0].row.course_id == 8);
 }
 
 TEST_CASE("a live buyer moves to a running course when its own is paused, has ended or does not need it")
 {
     const std::string own = GENERATE("running", "paused", "ended", "unneeded");
     CAPTURE(own);
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
+    one_lesson fixture(courses::rule_kind::on_pass, call_priority::fresh);
     if (own == "paused")
-        w.course.state = courses::course_state::paused;
+        fixture.course.state = courses::course_state::paused;
     if (own == "ended")
-        w.course.access_until = now - std::chrono::hours(1);
-    auto& other = w.add_other_course();
+        fixture.course.access_until = now - std::chrono::hours(1);
+    auto& other = fixture.add_other_course();
     other.sightings["SUB11"] = sighting::current_key;
-    w.given_grant(grant_state::confirmed);
-    w.given_grant(grant_state::confirmed, call_priority::fresh, {8, 21});
-    w.hold(7, 11);
-    w.hold(8, 21);
-    w.given_buyer({.course_id = own == "unneeded" ? 6 : 7, .state = buyer_state::live});
-    const auto p = w.make_plan();
+    fixture.given_grant(grant_state::confirmed);
+    fixture.given_grant(grant_state::confirmed, call_priority::fresh, {8, 21});
+    fixture.hold(7, 11);
+    fixture.hold(8, 21);
+    fixture.given_buyer({.course_id = own == "unneeded" ? 6 : 7, .state = buyer_state::live});
+    const auto p = fixture.make_plan();
     REQUIRE(p.buyers.new_courses.size() == (own == "running" ? 0U : 1U));
     for (const auto& [buyer_id, course_id] : p.buyers.new_courses)
         CHECK(course_id == 8);
@@ -246,23 +247,23 @@ TEST_CASE("a live buyer moves to a running course when its own is paused, has en
 
 TEST_CASE("a subscription shared by two courses uses the key of the course that has not ended")
 {
-    one_lesson w(courses::rule_kind::on_pass, call_priority::fresh);
-    w.course.access_until = now - std::chrono::hours(1);
-    w.add_other_course();
-    w.given_grant(grant_state::confirmed);
-    w.given_grant(grant_state::confirmed, call_priority::fresh, {8, 21});
-    w.hold(7, 11);
-    w.hold(8, 21);
-    const auto p = w.make_plan(); // Boomstream has lost the buyer.
+    one_lesson fixture(courses::rule_kind::on_pass, call_priority::fresh);
+    fixture.course.access_until = now - std::chrono::hours(1);
+    fixture.add_other_course();
+    fixture.given_grant(grant_state::confirmed);
+    fixture.given_grant(grant_state::confirmed, call_priority::fresh, {8, 21});
+    fixture.hold(7, 11);
+    fixture.hold(8, 21);
+    const auto p = fixture.make_plan(); // Boomstream has lost the buyer.
     REQUIRE(p.buyers.added.size() == 1);
     CHECK(p.buyers.added[0].row.course_id == 8);
 }
 
 TEST_CASE("a response from Boomstream does not make a backfill grant urgent")
 {
-    one_lesson w(courses::rule_kind::on_enrollment, call_priority::fresh);
-    w.anna.is_for_response = GENERATE(false, true);
-    w.given_grant(grant_state::pending, call_priority::backfill);
-    w.given_buyer({.course_id = 7, .priority = call_priority::backfill, .due_at = now});
-    CHECK(w.make_plan().buyers.rescheduled.empty() == w.anna.is_for_response);
+    one_lesson fixture(courses::rule_kind::on_enrollment, call_priority::fresh);
+    fixture.anna.is_for_response = GENERATE(false, true);
+    fixture.given_grant(grant_state::pending, call_priority::backfill);
+    fixture.given_buyer({.course_id = 7, .priority = call_priority::backfill, .due_at = now});
+    CHECK(fixture.make_plan().buyers.rescheduled.empty() == fixture.anna.is_for_response);
 }

@@ -37,7 +37,7 @@ struct person
 {
     bool exists = false;
     student_account account;
-    course_progress done;
+    course_progress progress;
     grant_map grants;
     std::vector<model_buyer> buyers;
     std::vector<pending_request> requests; // delivered, and without a response
@@ -89,52 +89,54 @@ public:
     void check_final_state()
     {
         REQUIRE(is_idle());
-        std::map<std::tuple<std::size_t, std::string, int>, int> there = provider_;
-        for (std::size_t p = 0; p < people_.size(); ++p) {
-            auto& one = people_[p];
-            if (!one.exists) {
-                CHECK(one.grants.empty());
+        std::map<std::tuple<std::size_t, std::string, int>, int> unmatched_buyers = provider_;
+        for (std::size_t person_index = 0; person_index < people_.size(); ++person_index) {
+            auto& student = people_[person_index];
+            if (!student.exists) {
+                CHECK(student.grants.empty());
                 continue;
             }
             // What should be unlocked, from the facts alone, as if all of it had been known from the start.
-            student_record anew{.account = one.account, .progress = {{course_id, one.done}}};
-            anew.progress[course_id].history.unlocks.clear();
+            student_record without_history{
+                .account = student.account, .progress = {{course_id, student.progress}}};
+            without_history.progress[course_id].history.unlocks.clear();
             std::set<std::pair<std::int64_t, std::string>> open, confirmed;
-            for (const auto& row : plan_of(anew).grants.saved)
+            for (const auto& row : plan_of(without_history).grants.saved)
                 open.emplace(row.lesson_id, row.subscription_code);
             std::set<std::string> subscriptions;
-            for (const auto& [key, g] : one.grants) {
-                CAPTURE(g.lesson_id, g.subscription_code, base::name_of(g.state));
-                CHECK((g.state == grant_state::confirmed || g.state == grant_state::revoked));
-                CHECK_FALSE(g.closing);
-                CHECK(one.issued.contains(g.grant_id) == (g.state == grant_state::confirmed));
-                if (g.state == grant_state::confirmed) {
-                    CHECK(confirmed.emplace(g.lesson_id, g.subscription_code).second);
-                    subscriptions.insert(g.subscription_code);
+            for (const auto& [key, row] : student.grants) {
+                CAPTURE(row.lesson_id, row.subscription_code, base::name_of(row.state));
+                CHECK((row.state == grant_state::confirmed || row.state == grant_state::revoked));
+                CHECK_FALSE(row.closing);
+                CHECK(student.issued.contains(row.grant_id) == (row.state == grant_state::confirmed));
+                if (row.state == grant_state::confirmed) {
+                    CHECK(confirmed.emplace(row.lesson_id, row.subscription_code).second);
+                    subscriptions.insert(row.subscription_code);
                 }
             }
             CHECK(confirmed == open);
             // Exactly one buyer per subscription, with the current code.
             for (const auto& code : subscriptions) {
-                const auto it = there.find({p, code, one.account.boom_code_version});
-                REQUIRE(it != there.end());
+                const auto it =
+                    unmatched_buyers.find({person_index, code, student.account.boom_code_version});
+                REQUIRE(it != unmatched_buyers.end());
                 CHECK(it->second == 1);
-                there.erase(it);
+                unmatched_buyers.erase(it);
             }
             // A request without an outcome is one that waits for a missing prerequisite (a video).
-            for (const auto& pending : one.requests) {
-                const auto& request = *std::ranges::find(
-                    one.done.history.requests, pending.request_id, &courses::manual_request::request_id);
+            for (const auto& pending : student.requests) {
+                const auto& request = *std::ranges::find(student.progress.history.requests,
+                    pending.request_id, &courses::manual_request::request_id);
                 CHECK(request.kind == courses::manual_request_kind::grant);
                 CHECK(
                     std::ranges::none_of(open, [&](const auto& l) { return l.first == request.lesson_id; }));
             }
         }
-        CHECK(there.empty()); // nothing extra at the provider
+        CHECK(unmatched_buyers.empty()); // nothing extra at the provider
     }
 
 private:
-    int random_below(int n) { return static_cast<int>(random_() % static_cast<unsigned>(n)); }
+    int random_below(int bound) { return static_cast<int>(random_() % static_cast<unsigned>(bound)); }
     person& random_person()
     {
         return people_[static_cast<std::size_t>(random_below(static_cast<int>(people_.size())))];
@@ -149,51 +151,51 @@ private:
         std::optional<base::uuid> request_id;
     };
 
-    void publish(event e)
+    void publish(event change)
     {
-        events_.push_back(e);
+        events_.push_back(change);
         if (random_below(2) == 0)
-            events_.push_back(e); // every event may come twice
+            events_.push_back(change); // every event may come twice
     }
 
     void apply_random_change()
     {
-        const auto p = static_cast<std::size_t>(random_below(static_cast<int>(people_.size())));
-        auto& one = people_[p];
-        event e;
-        e.person = p;
+        const auto person_index = static_cast<std::size_t>(random_below(static_cast<int>(people_.size())));
+        auto& student = people_[person_index];
+        event change;
+        change.person = person_index;
         switch (random_below(12)) {
         case 0: // an account
-            one.exists = true;
-            one.account.linked_at = now_;
-            return publish(e);
+            student.exists = true;
+            student.account.linked_at = now_;
+            return publish(change);
         case 1: // is linked
-            if (!one.exists)
+            if (!student.exists)
                 return;
-            one.account.stepik_user_id = 100 + static_cast<std::int64_t>(p);
-            one.account.linked_at = now_;
-            return publish(e);
+            student.account.stepik_user_id = 100 + static_cast<std::int64_t>(person_index);
+            student.account.linked_at = now_;
+            return publish(change);
         case 2: // has a code, or another one
-            if (!one.exists)
+            if (!student.exists)
                 return;
-            one.account.has_code = true;
-            ++one.account.boom_code_version;
-            return publish(e);
+            student.account.has_code = true;
+            ++student.account.boom_code_version;
+            return publish(change);
         case 3: // enrols
-            if (!one.done.enrolled)
-                one.done.enrolled = enrollment{now_, now_, random_below(4) == 0};
-            return publish(e);
+            if (!student.progress.enrolled)
+                student.progress.enrolled = enrollment{now_, now_, random_below(4) == 0};
+            return publish(change);
         case 4:
         case 5: { // passes a lesson
             const std::int64_t lesson = 2 + random_below(4);
-            if (one.done.enrolled && !one.done.passed.contains(lesson)) {
+            if (student.progress.enrolled && !student.progress.passed.contains(lesson)) {
                 pass ps;
                 ps.seen_at = now_;
                 ps.latest_at = now_;
-                ps.in_first_sweep = one.done.enrolled->in_first_sweep && random_below(2) == 0;
-                one.done.passed.emplace(lesson, ps);
+                ps.in_first_sweep = student.progress.enrolled->in_first_sweep && random_below(2) == 0;
+                student.progress.passed.emplace(lesson, ps);
             }
-            return publish(e);
+            return publish(change);
         }
         case 6: { // a video: lessons 2 and 3 share a subscription, 5 has two parts in two
             const std::int64_t lesson = 1 + random_below(6);
@@ -204,8 +206,8 @@ private:
                 lesson, name, lesson == 2 || lesson == 3 ? "SHARED" : "SUB" + std::to_string(lesson));
             if (lesson == 5)
                 course_.add_part(lesson, name, "SHARED");
-            e.everybody = true;
-            return publish(e);
+            change.everybody = true;
+            return publish(change);
         }
         case 11: { // an author moves a lesson to another subscription
             const auto found = course_.media.find(1 + random_below(6));
@@ -213,31 +215,31 @@ private:
                 return;
             auto& moved = found->second.back().subscription_code;
             moved = moved == "SHARED" ? "SUB" + std::to_string(found->first) : "SHARED";
-            e.everybody = true;
-            return publish(e);
+            change.everybody = true;
+            return publish(change);
         }
         case 7: // the author unlocks what was kept closed
             if (!course_.rules.empty() && random_below(3) == 0)
                 course_.rules.clear();
-            e.everybody = true;
-            return publish(e);
+            change.everybody = true;
+            return publish(change);
         case 8: { // a manual request, for a lesson that no other depends on
-            if (!one.exists)
+            if (!student.exists)
                 return;
-            e.request_id = base::new_uuid();
-            one.done.history.requests.push_back({.request_id = *e.request_id,
+            change.request_id = base::new_uuid();
+            student.progress.history.requests.push_back({.request_id = *change.request_id,
                 .lesson_id = 2 + random_below(3),
                 .kind = random_below(2) == 0 ? courses::manual_request_kind::grant
                                              : courses::manual_request_kind::revoke,
                 .requested_at = now_});
-            return publish(e);
+            return publish(change);
         }
         case 9:
         case 10: { // buys a lesson or the course, maybe for a while, or gets a refund
-            auto& all = one.done.entitlements;
+            auto& all = student.progress.entitlements;
             if (!all.empty() && random_below(2) == 0) {
                 all.erase(all.begin() + random_below(static_cast<int>(all.size())));
-                return publish(e);
+                return publish(change);
             }
             courses::entitlement bought;
             bought.lesson_id = random_below(7);
@@ -247,7 +249,7 @@ private:
             bought.slice = random_below(2) == 0 ? "shop" : "guest-list";
             bought.follows_unlock_rules = course_.reserved.has_value();
             all.push_back(bought);
-            return publish(e);
+            return publish(change);
         }
         }
     }
@@ -256,13 +258,13 @@ private:
     {
         for (int n = 1 + random_below(4); n > 0 && !events_.empty(); --n) {
             const auto i = static_cast<std::size_t>(random_below(static_cast<int>(events_.size())));
-            const auto e = events_[i];
+            const auto change = events_[i];
             if (!keep_some || random_below(4) != 0)
                 events_.erase(events_.begin() + static_cast<std::ptrdiff_t>(i)); // else it comes again
-            if (e.request_id && people_[e.person].delivered.insert(*e.request_id).second)
-                people_[e.person].requests.push_back({*e.request_id, course_id});
+            if (change.request_id && people_[change.person].delivered.insert(*change.request_id).second)
+                people_[change.person].requests.push_back({*change.request_id, course_id});
             for (std::size_t p = 0; p < people_.size(); ++p)
-                if (people_[p].exists && (e.everybody || p == e.person))
+                if (people_[p].exists && (change.everybody || p == change.person))
                     dirty_.insert(p);
         }
     }
@@ -273,10 +275,10 @@ private:
     {
         if (!dirty_.empty() || !flights_.empty() || !late_.empty())
             return false;
-        for (const auto& p : people_) {
-            if (p.exists && p.recheck_at)
+        for (const auto& student : people_) {
+            if (student.exists && student.recheck_at)
                 return false;
-            for (const auto& b : p.buyers)
+            for (const auto& b : student.buyers)
                 if (b.due_at || b.is_in_flight())
                     return false;
         }
@@ -314,30 +316,30 @@ private:
         return plan_student(student, {{course_id, course_.settings()}}, now_, base::new_uuid);
     }
 
-    static student_record record_of(const person& one, call_priority priority)
+    static student_record record_of(const person& owner, call_priority priority)
     {
-        student_record student{.account = one.account,
+        student_record student{.account = owner.account,
             .priority = priority,
-            .progress = {{course_id, one.done}},
-            .requests = one.requests,
-            .grants = one.grants,
-            .verdicts = one.verdicts};
-        for (const auto& stored : one.buyers)
+            .progress = {{course_id, owner.progress}},
+            .requests = owner.requests,
+            .grants = owner.grants,
+            .verdicts = owner.verdicts};
+        for (const auto& stored : owner.buyers)
             add_buyer(student.buyers, stored);
         return student;
     }
 
-    void reconcile_student(std::size_t p)
+    void reconcile_student(std::size_t person_index)
     {
-        auto& one = people_[p];
+        auto& student = people_[person_index];
         const auto priority = random_below(2) == 0 ? call_priority::fresh : call_priority::backfill;
-        const auto first = plan_of(record_of(one, priority));
-        apply_plan(one, first);
+        const auto first = plan_of(record_of(student, priority));
+        apply_plan(student, first);
 
         // Planning again finds nothing, unless the plan has asked for that.
         if (first.recheck_at == now_ + 1s)
             return;
-        const auto second = plan_of(record_of(one, priority));
+        const auto second = plan_of(record_of(student, priority));
         CHECK(second.unlocks.added.empty());
         CHECK(second.unlocks.withdrawn.empty());
         CHECK(second.grants.saved.empty());
@@ -348,29 +350,29 @@ private:
         CHECK(second.verdicts.empty());
     }
 
-    static model_buyer& buyer_of(person& one, const base::uuid& id)
+    static model_buyer& buyer_of(person& student, const base::uuid& id)
     {
-        const auto found = std::ranges::find(one.buyers, id, &buyer::buyer_id);
-        REQUIRE(found != one.buyers.end());
+        const auto found = std::ranges::find(student.buyers, id, &buyer::buyer_id);
+        REQUIRE(found != student.buyers.end());
         return *found;
     }
 
-    void apply_buyer_changes(person& one, const buyer_changes& changes) const
+    void apply_buyer_changes(person& student, const buyer_changes& changes) const
     {
         for (const auto& id : changes.dropped)
-            std::erase_if(one.buyers, [&](const buyer& stored) { return stored.buyer_id == id; });
+            std::erase_if(student.buyers, [&](const buyer& stored) { return stored.buyer_id == id; });
         for (const auto& id : changes.reopened) {
-            auto& reopened = buyer_of(one, id);
+            auto& reopened = buyer_of(student, id);
             CHECK_FALSE(reopened.is_in_flight());
             reopened.state = buyer_state::live;
             reopened.due_at.reset();
         }
         for (const auto& [id, priority] : changes.closed) {
-            buyer_of(one, id).state = buyer_state::closing;
-            buyer_of(one, id).due_at = now_;
+            buyer_of(student, id).state = buyer_state::closing;
+            buyer_of(student, id).due_at = now_;
         }
         for (const auto& next_call : changes.rescheduled) {
-            auto& waiting = buyer_of(one, next_call.buyer_id);
+            auto& waiting = buyer_of(student, next_call.buyer_id);
             waiting.boom_media = next_call.boom_media;
             waiting.priority = next_call.priority;
             if (next_call.is_due_now) {
@@ -379,44 +381,44 @@ private:
             }
         }
         for (const auto& added : changes.added)
-            one.buyers.push_back({added.row});
+            student.buyers.push_back({added.row});
 
         std::set<std::pair<std::string, bool>>
             taken; // a subscription has one live and one incoming buyer at most
-        for (const auto& stored : one.buyers)
+        for (const auto& stored : student.buyers)
             if (stored.state != buyer_state::closing)
                 CHECK(taken.emplace(stored.subscription_code, stored.state == buyer_state::live).second);
     }
 
-    void apply_plan(person& one, const plan& changes) const
+    void apply_plan(person& student, const plan& changes) const
     {
-        apply_buyer_changes(one, changes.buyers);
+        apply_buyer_changes(student, changes.buyers);
         for (const auto& id : changes.grants.deleted)
-            std::erase_if(one.grants, [&](const auto& entry) { return entry.second.grant_id == id; });
+            std::erase_if(student.grants, [&](const auto& entry) { return entry.second.grant_id == id; });
         for (const auto& row : changes.grants.saved) {
-            auto& stored = one.grants.try_emplace(row.key(), row).first->second;
+            auto& stored = student.grants.try_emplace(row.key(), row).first->second;
             CHECK(stored.grant_id == row.grant_id);
             stored = row;
         }
-        CHECK(one.grants == changes.grants.after);
+        CHECK(student.grants == changes.grants.after);
         for (const auto& event : changes.grants.events)
             if (event.row.state == grant_state::confirmed)
-                CHECK(one.issued.insert(event.row.grant_id).second);
+                CHECK(student.issued.insert(event.row.grant_id).second);
             else if (event.row.state == grant_state::revoked)
-                one.issued.erase(event.row.grant_id);
+                student.issued.erase(event.row.grant_id);
         for (const auto& [lesson, verdict] : changes.verdicts)
-            one.verdicts[lesson] = verdict;
-        one.recheck_at = changes.recheck_at;
-        store_unlocks(one.done.history, changes);
+            student.verdicts[lesson] = verdict;
+        student.recheck_at = changes.recheck_at;
+        store_unlocks(student.progress.history, changes);
         for (const auto& response : changes.responses)
             if (response.state != request_state::pending)
-                std::erase_if(
-                    one.requests, [&](const auto& open) { return open.request_id == response.request_id; });
+                std::erase_if(student.requests,
+                    [&](const auto& open) { return open.request_id == response.request_id; });
     }
 
-    static bool must_wait(const person& one, const buyer& due)
+    static bool must_wait(const person& student, const buyer& due)
     {
-        return std::ranges::any_of(one.buyers, [&](const buyer& other) {
+        return std::ranges::any_of(student.buyers, [&](const buyer& other) {
             const bool would_delete_it = due.state == buyer_state::pending &&
                                          other.state == buyer_state::closing &&
                                          other.boom_code_version == due.boom_code_version;
@@ -427,32 +429,33 @@ private:
 
     void claim_due_call()
     {
-        for (std::size_t p = 0; p < people_.size(); ++p)
-            for (auto& due : people_[p].buyers) {
-                if (!due.due_at || *due.due_at > now_ || random_below(2) == 0 || must_wait(people_[p], due))
+        for (std::size_t person_index = 0; person_index < people_.size(); ++person_index)
+            for (auto& due : people_[person_index].buyers) {
+                if (!due.due_at || *due.due_at > now_ || random_below(2) == 0 ||
+                    must_wait(people_[person_index], due))
                     continue;
                 due.due_at.reset();
                 due.request_deadline = now_ + 20s;
-                flights_.emplace_back(p, due.buyer_id);
+                flights_.emplace_back(person_index, due.buyer_id);
                 if (due.state != buyer_state::pending)
                     continue;
                 due.state = buyer_state::requested;
-                for (auto& [key, row] : people_[p].grants)
+                for (auto& [key, row] : people_[person_index].grants)
                     if (row.subscription_code == due.subscription_code && row.awaits_call()) {
                         row.state = grant_state::requested;
                         row.request_deadline = due.request_deadline;
-                        send_unlocks(people_[p].done.history, row.lesson_id);
+                        send_unlocks(people_[person_index].progress.history, row.lesson_id);
                     }
             }
     }
 
     void finish_call(std::size_t i, bool with_faults)
     {
-        const auto [p, id] = flights_[i];
+        const auto [person_index, id] = flights_[i];
         flights_.erase(flights_.begin() + static_cast<std::ptrdiff_t>(i));
-        auto& called = buyer_of(people_[p], id);
+        auto& called = buyer_of(people_[person_index], id);
         const bool closing = called.state == buyer_state::closing;
-        const provider_key key{p, called.subscription_code, called.boom_code_version};
+        const provider_key key{person_index, called.subscription_code, called.boom_code_version};
         const auto take_effect = [&] {
             if (closing)
                 provider_.erase(key);
@@ -462,7 +465,7 @@ private:
         switch (with_faults ? random_below(9) : 0) {
         default:
             take_effect();
-            record_success(people_[p], called);
+            record_success(people_[person_index], called);
             break;
         case 5: // rejected
             release_call(called, now_ + backoff_after_rejection(++called.failures, 0.5));
@@ -480,17 +483,17 @@ private:
             late_.push_back({key, closing, now_ + std::chrono::seconds(1 + random_below(19))});
             break;
         }
-        reconcile_student(p);
+        reconcile_student(person_index);
     }
 
-    void record_success(person& one, model_buyer& called) const
+    void record_success(person& student, model_buyer& called) const
     {
         if (called.state == buyer_state::closing) {
-            std::erase_if(
-                one.buyers, [id = called.buyer_id](const buyer& stored) { return stored.buyer_id == id; });
+            std::erase_if(student.buyers,
+                [id = called.buyer_id](const buyer& stored) { return stored.buyer_id == id; });
             return;
         }
-        for (auto& replaced : one.buyers)
+        for (auto& replaced : student.buyers)
             if (replaced.subscription_code == called.subscription_code && replaced.state == buyer_state::live)
             {
                 replaced.state = buyer_state::closing;
@@ -511,37 +514,37 @@ private:
     }
 
     // What Boomstream carries out after our deadline.
-    void advance_time(std::chrono::seconds d)
+    void advance_time(std::chrono::seconds elapsed)
     {
-        now_ += d;
-        for (std::size_t p = 0; p < people_.size(); ++p)
-            if (people_[p].recheck_at && *people_[p].recheck_at <= now_) {
-                people_[p].recheck_at.reset();
-                dirty_.insert(p);
+        now_ += elapsed;
+        for (std::size_t person_index = 0; person_index < people_.size(); ++person_index)
+            if (people_[person_index].recheck_at && *people_[person_index].recheck_at <= now_) {
+                people_[person_index].recheck_at.reset();
+                dirty_.insert(person_index);
             }
-        std::erase_if(late_, [&](const late_effect& l) {
-            if (l.at > now_)
+        std::erase_if(late_, [&](const late_effect& effect) {
+            if (effect.at > now_)
                 return false;
-            if (l.closing)
-                provider_.erase(l.key);
+            if (effect.closing)
+                provider_.erase(effect.key);
             else
-                provider_[l.key] = 1;
+                provider_[effect.key] = 1;
             return true;
         });
     }
 
     void retry_unknown_outcome_calls()
     {
-        for (std::size_t p = 0; p < people_.size(); ++p) {
+        for (std::size_t person_index = 0; person_index < people_.size(); ++person_index) {
             bool has_expired_call = false;
-            for (auto& called : people_[p].buyers)
+            for (auto& called : people_[person_index].buyers)
                 if (called.unknown_until && *called.unknown_until <= now_) {
                     release_call(called, now_);
                     called.is_uncertain = has_expired_call = true;
                     ++called.unsent_count;
                 }
             if (has_expired_call)
-                reconcile_student(p);
+                reconcile_student(person_index);
         }
     }
 
@@ -568,9 +571,9 @@ private:
 
 TEST_CASE("thousands of random histories converge to the expected state, in any event order", "[slow]")
 {
-    const char* given = std::getenv("TEST_SEED");
-    const std::uint64_t first = given ? std::strtoull(given, nullptr, 10) : std::random_device{}();
-    const int histories = given ? 1 : 4000;
+    const char* seed_text = std::getenv("TEST_SEED");
+    const std::uint64_t first = seed_text ? std::strtoull(seed_text, nullptr, 10) : std::random_device{}();
+    const int histories = seed_text ? 1 : 4000;
     std::cout << "random histories: " << histories << ", first seed " << first
               << " (TEST_SEED=<seed> runs one)\n";
     for (int i = 0; i < histories; ++i) {

@@ -52,18 +52,18 @@ inline course_progress enrolled_progress(base::time_point joined = t0 - 100h)
     return p;
 }
 
-inline pass passed_at(base::time_point seen, bool backfill = false)
+inline pass passed_at(base::time_point seen_at, bool backfill = false)
 {
     pass passed;
-    passed.earliest_at = seen - 5min;
-    passed.latest_at = seen;
-    passed.seen_at = seen;
+    passed.earliest_at = seen_at - 5min;
+    passed.latest_at = seen_at;
+    passed.seen_at = seen_at;
     passed.in_first_sweep = backfill;
     return passed;
 }
 
 // What the student has of a lesson.
-struct had_lesson
+struct held_lesson_setup
 {
     bool confirmed = false;
     base::time_point since{};
@@ -82,20 +82,21 @@ struct world
 {
     authored_course course = make_sample_course();
     student_account account = linked_student();
-    course_progress done = enrolled_progress();
-    std::map<std::int64_t, had_lesson> held;
+    course_progress progress = enrolled_progress();
+    std::map<std::int64_t, held_lesson_setup> held;
     std::map<std::int64_t, courses::manual_request> manual;
     base::time_point now = t0;
 
     courses::held_lessons held_lessons() const
     {
         courses::held_lessons lessons;
-        for (const auto& [lesson_id, had] : held) {
+        for (const auto& [lesson_id, lesson_access] : held) {
             auto& unlocks = lessons[lesson_id].unlocks;
-            if (had.is_permanent)
-                unlocks.push_back({.lesson_id = lesson_id, .unlocked_at = had.since});
-            if (had.is_bought)
-                unlocks.push_back({.lesson_id = lesson_id, .entitled_by = "shop", .unlocked_at = had.since});
+            if (lesson_access.is_permanent)
+                unlocks.push_back({.lesson_id = lesson_id, .unlocked_at = lesson_access.since});
+            if (lesson_access.is_bought)
+                unlocks.push_back(
+                    {.lesson_id = lesson_id, .entitled_by = "shop", .unlocked_at = lesson_access.since});
         }
         for (const auto& [lesson_id, request] : manual)
             lessons[lesson_id].decision = request;
@@ -104,10 +105,10 @@ struct world
 
     lesson_decisions decide_all() const
     {
-        const student_record student{.account = account, .progress = {{course.id, done}}};
+        const student_record student{.account = account, .progress = {{course.id, progress}}};
         grant_map grants;
-        for (const auto& [lesson_id, had] : held)
-            if (had.confirmed)
+        for (const auto& [lesson_id, lesson_access] : held)
+            if (lesson_access.confirmed)
                 grants[{{course.id, lesson_id}, "SUB"}] = {
                     .course_id = course.id, .lesson_id = lesson_id, .state = grant_state::confirmed};
         return decide_lessons(
@@ -119,18 +120,18 @@ struct world
         const auto lessons = decide_all();
         const auto* lesson = find_decision(lessons, {course.id, lesson_id});
         REQUIRE(lesson != nullptr);
-        decided_lesson decided{lesson->verdict, lesson->published.detail, {}};
-        const student_record student{.account = account, .progress = {{course.id, done}}};
+        decided_lesson result{lesson->verdict, lesson->published.detail, {}};
+        const student_record student{.account = account, .progress = {{course.id, progress}}};
         for (const auto& wanted :
             wanted_grants({student, {{course.id, course.settings()}}, now, {}}, {*lesson}).wanted)
-            decided.grants.push_back(wanted.row);
-        return decided;
+            result.grants.push_back(wanted.row);
+        return result;
     }
 };
 
-inline void pass_lesson(world& world, std::int64_t id, base::time_point seen = t0 - 1h)
+inline void pass_lesson(world& world, std::int64_t id, base::time_point seen_at = t0 - 1h)
 {
-    world.done.passed[id] = passed_at(seen);
+    world.progress.passed[id] = passed_at(seen_at);
 }
 
 inline courses::manual_request make_manual_decision(bool open)

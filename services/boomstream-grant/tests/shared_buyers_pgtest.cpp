@@ -29,23 +29,23 @@ struct two_courses : world
 
     async::task<void> grant_second_lesson()
     {
-        events::grant_requested e;
-        e.request_id = base::new_uuid();
-        e.user_id = anna;
-        e.course_id = second_course;
-        e.lesson_id = 21;
-        e.actor = "boris";
-        e.reason = "by hand";
-        co_await deliver(e, "boomstream-grant.requests");
+        events::grant_requested event;
+        event.request_id = base::new_uuid();
+        event.user_id = anna;
+        event.course_id = second_course;
+        event.lesson_id = 21;
+        event.actor = "boris";
+        event.reason = "by hand";
+        co_await deliver(event, "boomstream-grant.requests");
     }
 
     async::task<void> change_second_key(std::string key)
     {
         set_api_key(key, second_course);
-        events::course_connected e;
-        e.course_id = second_course;
-        e.source = "admin";
-        co_await deliver(e);
+        events::course_connected event;
+        event.course_id = second_course;
+        event.source = "admin";
+        co_await deliver(event);
         co_await until("an empty queue", [this] { return is_idle(); });
     }
 

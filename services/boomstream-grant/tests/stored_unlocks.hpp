@@ -14,7 +14,7 @@ inline void store_unlocks(courses::unlock_history& history, const plan& planned)
     for (auto& stored : history.unlocks)
         stored.is_sent |= std::ranges::count(planned.unlocks.sent, stored.id) > 0;
     for (const auto& added : planned.unlocks.added)
-        history.unlocks.emplace_back(added.earned).id = ++last_id;
+        history.unlocks.emplace_back(added.unlock).id = ++last_id;
 }
 
 // As the claim of the lesson's call does.

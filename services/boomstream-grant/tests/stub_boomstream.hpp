@@ -25,7 +25,7 @@ enum class failure_mode
     not_found,         // the same, "Subscription not found"
     bad_gateway_after, // done, HTTP 502 with a page
     empty_after,       // done, empty body
-    cut_before,        // nothing done, JSON that breaks off
+    truncated_before,  // nothing done, JSON that breaks off
     silence_after,     // done, no response before the caller's deadline
     silence_before,    // nothing done, no response
     late,              // done and answered only when `release` is set
@@ -70,10 +70,10 @@ public:
     // the buyer is stored and looked up under that label.
     std::map<std::string, std::map<std::string, stored_buyer>> buyers;
     std::map<std::string, std::string> labels;
-    std::string code_for_label(const std::string& word) const
+    std::string code_for_label(const std::string& label) const
     {
-        const auto it = codes_.find(word);
-        return it == codes_.end() ? word : it->second;
+        const auto it = codes_.find(label);
+        return it == codes_.end() ? label : it->second;
     }
     std::map<std::string, int> calls; // by method
     std::deque<failure_mode> next;    // faults for the next write calls
@@ -176,12 +176,12 @@ private:
         const auto hash = label_of(sent, body.value("email", ""));
         const auto location = code + "/" + hash;
 
-        std::optional<failure_mode> how;
+        std::optional<failure_mode> fault;
         auto& plan = method == "listbuyers" ? next_lists : next;
         if (!plan.empty()) {
-            how = plan.front();
-            if (how == failure_mode::none)
-                how.reset();
+            fault = plan.front();
+            if (fault == failure_mode::none)
+                fault.reset();
             plan.pop_front();
         }
         const int limit = ++in_flight_[location];
@@ -189,10 +189,11 @@ private:
             peak_concurrency = std::max(peak_concurrency, limit);
         if (latency.count() > 0)
             co_await async::sleep_for(latency);
-        const bool undone = how == failure_mode::refuse_failed || how == failure_mode::not_found ||
-                            how == failure_mode::cut_before || how == failure_mode::silence_before ||
-                            how == failure_mode::too_many || how == failure_mode::leaks_secrets;
-        if (how == failure_mode::late)
+        const bool undone = fault == failure_mode::refuse_failed || fault == failure_mode::not_found ||
+                            fault == failure_mode::truncated_before ||
+                            fault == failure_mode::silence_before || fault == failure_mode::too_many ||
+                            fault == failure_mode::leaks_secrets;
+        if (fault == failure_mode::late)
             co_await release.wait_for(std::chrono::seconds(60));
         auto kept_hash = hash;
         if (keeps_old_code && method == "addbuyer" && !buyers[code].contains(hash))
@@ -202,12 +203,12 @@ private:
         if (!undone && kept_hash == hash)
             apply_change(method, body, code, hash);
         --in_flight_[location]; // the buyer no longer changes, whenever the response arrives
-        if (how == failure_mode::silence_after || how == failure_mode::silence_before)
+        if (fault == failure_mode::silence_after || fault == failure_mode::silence_before)
             co_await async::sleep_for(std::chrono::seconds(2));
-        if (how == failure_mode::leaks_secrets)
+        if (fault == failure_mode::leaks_secrets)
             co_return failure_response("refused: key=" + key + "&hash=" + sent);
-        if (how && how != failure_mode::late)
-            co_return faulty_response(*how);
+        if (fault && fault != failure_mode::late)
+            co_return faulty_response(*fault);
 
         nlohmann::json response = {{"Status", "Success"}, {"Version", "1.2"},
             {"RequestURI", "/api/ppv/" + method + "?apikey=" + key}};
@@ -232,17 +233,17 @@ private:
 
     std::string label_of(const std::string& code, const std::string& email)
     {
-        for (const auto& [word, known] : codes_)
-            if (known == code)
-                return word;
-        const auto word = labels.find(email);
-        if (code.empty() || word == labels.end())
+        for (const auto& [label, known_code] : codes_)
+            if (known_code == code)
+                return label;
+        const auto label = labels.find(email);
+        if (code.empty() || label == labels.end())
             return code;
         for (const auto& [subscription, all] : buyers)
-            if (all.contains(word->second))
+            if (all.contains(label->second))
                 return code; // the label is for another code of the same student
-        codes_[word->second] = code;
-        return word->second;
+        codes_[label->second] = code;
+        return label->second;
     }
 
     void apply_change(const std::string& method, const nlohmann::json& body, const std::string& code,
@@ -271,9 +272,9 @@ private:
             unexpected.push_back(method);
     }
 
-    static http::response faulty_response(failure_mode how)
+    static http::response faulty_response(failure_mode fault)
     {
-        switch (how) {
+        switch (fault) {
         case failure_mode::refuse_failed:
             return failure_response("Something is wrong today");
         case failure_mode::not_found:
@@ -282,7 +283,7 @@ private:
             return http::response::html(502, "<html><h1>Bad Gateway</h1></html>");
         case failure_mode::empty_after:
             return http::response::text(200, "", "application/json");
-        case failure_mode::cut_before:
+        case failure_mode::truncated_before:
             return http::response::text(200, R"({"Status":"Succ)", "application/json");
         case failure_mode::too_many: {
             auto r = http::response::text(429, "slow down");

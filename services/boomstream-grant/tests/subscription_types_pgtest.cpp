@@ -62,104 +62,107 @@ struct grouped_course : world
 
 TEST_CASE("a group's code goes once the student's codes in the single subscription are confirmed")
 {
-    grouped_course c;
-    c.settings.budget.concurrency = 1;
-    c.run_scenario([&]() -> async::task<void> {
-        co_await c.record_and_deliver_pass(101, 11);
-        co_await c.record_and_deliver_pass(101, 12);
-        co_await c.wait_until_granted_in(c.ann, "SBXGROUP SBXGROUP");
-        c.hold_retries();
-        c.stub.next = {failure_mode::none, failure_mode::refuse_failed};
-        co_await c.change_to_single();
-        co_await c.wait_for_grant_state(c.ann, 11, "confirmed");
-        co_await c.wait_for_grant_state(c.ann, 12, "confirmed,failed");
-        CHECK(
-            c.query_value("select state from access.buyers where subscription_code = 'SBXGROUP'") == "live");
-        co_await c.check_videos_until("select count(*) = 4 from access.media");
-        c.sql("update access.media set next_count_at = now()");
-        co_await update_student_counts(c.daemons[0]->context);
-        CHECK(c.query_number("select sum(earned_count) from access.v_video_statuses") == 2);
+    grouped_course course;
+    course.settings.budget.concurrency = 1;
+    course.run_scenario([&]() -> async::task<void> {
+        co_await course.record_and_deliver_pass(101, 11);
+        co_await course.record_and_deliver_pass(101, 12);
+        co_await course.wait_until_granted_in(course.ann, "SBXGROUP SBXGROUP");
+        course.hold_retries();
+        course.stub.next = {failure_mode::none, failure_mode::refuse_failed};
+        co_await course.change_to_single();
+        co_await course.wait_for_grant_state(course.ann, 11, "confirmed");
+        co_await course.wait_for_grant_state(course.ann, 12, "confirmed,failed");
+        CHECK(course.query_value("select state from access.buyers where subscription_code = 'SBXGROUP'") ==
+              "live");
+        co_await course.check_videos_until("select count(*) = 4 from access.media");
+        course.sql("update access.media set next_count_at = now()");
+        co_await update_student_counts(course.daemons[0]->context);
+        CHECK(course.query_number("select sum(earned_count) from access.v_video_statuses") == 2);
 
-        c.release_retries();
-        co_await c.until("the old buyer is gone", [&] { return c.stub.count_buyers("SBXGROUP") == 0; });
+        course.release_retries();
+        co_await course.until(
+            "the old buyer is gone", [&] { return course.stub.count_buyers("SBXGROUP") == 0; });
     });
-    CHECK(c.granted_subscriptions(c.ann) == "SINGLE SINGLE");
-    CHECK(c.query_value("select string_agg(distinct priority, ' ') from access.buyers") == "backfill");
-    CHECK(c.count_events("grant_revoked") == 0);
+    CHECK(course.granted_subscriptions(course.ann) == "SINGLE SINGLE");
+    CHECK(course.query_value("select string_agg(distinct priority, ' ') from access.buyers") == "backfill");
+    CHECK(course.count_events("grant_revoked") == 0);
 }
 
 TEST_CASE("one part of a lesson plays with the group's code until its own code is confirmed")
 {
-    grouped_course c;
-    c.attach_video(11, "MEDIA099", "SBXGROUP", 2);
+    grouped_course course;
+    course.attach_video(11, "MEDIA099", "SBXGROUP", 2);
     const auto playing = [&] {
-        return c.query_value("select string_agg(subscription_code || '/' || video, ' ' order by video)"
-                             " from access.v_grants, unnest(videos) as video");
+        return course.query_value("select string_agg(subscription_code || '/' || video, ' ' order by video)"
+                                  " from access.v_grants, unnest(videos) as video");
     };
-    c.run_scenario([&]() -> async::task<void> {
-        co_await c.record_and_deliver_pass(101, 11);
-        co_await c.wait_until_granted_in(c.ann, "SBXGROUP");
-        c.stub.next = {failure_mode::late};
-        co_await c.change_to_single();
+    course.run_scenario([&]() -> async::task<void> {
+        co_await course.record_and_deliver_pass(101, 11);
+        co_await course.wait_until_granted_in(course.ann, "SBXGROUP");
+        course.stub.next = {failure_mode::late};
+        co_await course.change_to_single();
         CHECK(playing() == "SBXGROUP/MEDIA019 SBXGROUP/MEDIA099");
-        c.stub.release.set();
-        co_await c.until("it has moved", [&] { return playing() == "SINGLE/MEDIA019 SBXGROUP/MEDIA099"; });
+        course.stub.release.set();
+        co_await course.until(
+            "it has moved", [&] { return playing() == "SINGLE/MEDIA019 SBXGROUP/MEDIA099"; });
     });
 }
 
 TEST_CASE("unlock order after a purchase: its first lesson, the lesson being viewed, other passes, then the "
           "rest")
 {
-    grouped_course c;
-    c.settings.budget.concurrency = 1;
-    c.run_scenario([&]() -> async::task<void> {
-        co_await c.change_to_single();
-        c.stub.next = {failure_mode::late};
-        co_await c.set_purchase(c.ann, true);
-        co_await c.wait_for_grant_state(c.ann, 11, "requested");
-        co_await c.record_and_deliver_pass(102, 11);
-        co_await c.wait_for_grant_state(c.bob, 11, "pending");
-        events::device_reset_requested e;
-        e.request_id = base::new_uuid();
-        e.user_id = c.ann;
-        e.course_id = course_id;
-        e.lesson_id = 14;
-        e.actor = "anna";
-        co_await c.deliver(e, "boomstream-grant.requests");
-        c.stub.release.set();
-        co_await c.wait_until_granted_in(c.ann, "SINGLE SINGLE SINGLE SINGLE");
-        CHECK(c.query_value("select string_agg(stepik_user_id || '/' || lesson_id, ' ' order by requested_at)"
-                            " from access.grants") == "101/11 101/14 102/11 101/12 101/13");
+    grouped_course course;
+    course.settings.budget.concurrency = 1;
+    course.run_scenario([&]() -> async::task<void> {
+        co_await course.change_to_single();
+        course.stub.next = {failure_mode::late};
+        co_await course.set_purchase(course.ann, true);
+        co_await course.wait_for_grant_state(course.ann, 11, "requested");
+        co_await course.record_and_deliver_pass(102, 11);
+        co_await course.wait_for_grant_state(course.bob, 11, "pending");
+        events::device_reset_requested event;
+        event.request_id = base::new_uuid();
+        event.user_id = course.ann;
+        event.course_id = course_id;
+        event.lesson_id = 14;
+        event.actor = "anna";
+        co_await course.deliver(event, "boomstream-grant.requests");
+        course.stub.release.set();
+        co_await course.wait_until_granted_in(course.ann, "SINGLE SINGLE SINGLE SINGLE");
+        CHECK(course.query_value(
+                  "select string_agg(stepik_user_id || '/' || lesson_id, ' ' order by requested_at)"
+                  " from access.grants") == "101/11 101/14 102/11 101/12 101/13");
     });
 }
 
 TEST_CASE("a buyer who starts without devices gets some, even if the device limit cannot be fetched")
 {
-    grouped_course c;
-    c.stub.first_recovery = "0";
-    c.stub.refuses_info = true;
-    c.run_scenario([&]() -> async::task<void> {
-        co_await c.record_and_deliver_pass(101, 11);
-        const std::function<bool()> given = [&] {
-            return c.stub.has_buyer("SBXGROUP", "111111111") &&
-                   c.stub.buyers["SBXGROUP"]["111111111"].recovery == "20";
+    grouped_course course;
+    course.stub.first_recovery = "0";
+    course.stub.refuses_info = true;
+    course.run_scenario([&]() -> async::task<void> {
+        co_await course.record_and_deliver_pass(101, 11);
+        const std::function<bool()> condition = [&] {
+            return course.stub.has_buyer("SBXGROUP", "111111111") &&
+                   course.stub.buyers["SBXGROUP"]["111111111"].recovery == "20";
         };
-        co_await c.until("devices", given);
+        co_await course.until("devices", condition);
     });
 }
 
 TEST_CASE("a failed request for the device limit is repeated within half a minute")
 {
-    grouped_course c;
-    c.stub.first_recovery = "0";
-    c.stub.next = {failure_mode::none, failure_mode::bad_gateway_after};
-    c.run_scenario([&]() -> async::task<void> {
-        co_await c.record_and_deliver_pass(101, 11);
-        co_await c.until("the request has failed", [&] { return c.stub.next.empty(); });
-        c.sql("update access.subscription_lists"
-              " set fetch_activations_at = fetch_activations_at - interval '30 s'");
-        co_await c.until(
-            "devices", [&] { return c.stub.buyers["SBXGROUP"].at("111111111").recovery != "0"; });
+    grouped_course course;
+    course.stub.first_recovery = "0";
+    course.stub.next = {failure_mode::none, failure_mode::bad_gateway_after};
+    course.run_scenario([&]() -> async::task<void> {
+        co_await course.record_and_deliver_pass(101, 11);
+        co_await course.until("the request has failed", [&] { return course.stub.next.empty(); });
+        course.sql("update access.subscription_lists"
+                   " set fetch_activations_at = fetch_activations_at - interval '30 s'");
+        co_await course.until(
+            "devices", [&] { return course.stub.buyers["SBXGROUP"].at("111111111").recovery != "0"; });
     });
-    CHECK(c.stub.calls["info"] == 2);
+    CHECK(course.stub.calls["info"] == 2);
 }

@@ -10,79 +10,80 @@ using namespace coursegate::boomstream_grant::test;
 
 TEST_CASE("a purchase that is committed after a worker's transaction has begun unlocks in that transaction")
 {
-    world w;
-    add_small_course(w);
-    w.add_user(0);
-    w.sql(R"(
+    world world;
+    add_small_course(world);
+    world.add_user(0);
+    world.sql(R"(
     create schema shop;
     create table shop.v_entitlements (user_id uuid, course_id bigint, lesson_id bigint,
       since timestamptz default now(), until timestamptz, source text, cause text,
       follows_unlock_rules boolean))");
-    slices::rebuild_extension_view(w.owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
+    slices::rebuild_extension_view(world.owner(), "access.v_entitlements", {{"shop", "shop.v_entitlements"}});
 
-    db::session worker(instance::pool_settings(w));
-    settings_cache known;
+    db::session worker(instance::pool_settings(world));
+    settings_cache known_courses;
     const auto calls = worker.transact([&](db::transaction& tx) {
         tx.exec_script("select"); // from here on now() stands still
-        w.sql(R"(
+        world.sql(R"(
     insert into shop.v_entitlements (user_id, course_id, lesson_id, source, follows_unlock_rules)
       select id, 247644, 11, 'order 7', false from accounts.users;
     insert into access.reconcile_queue (user_id, rank) select id, 'single_change' from accounts.users)");
-        return reconcile_round(tx, known, w.keys, 1, {.max_calls = 1, .duration = 1h}).claimed.calls.size();
+        return reconcile_round(tx, known_courses, world.keys, 1, {.max_calls = 1, .duration = 1h})
+            .claimed.calls.size();
     });
     CHECK(calls == 1);
 }
 
 TEST_CASE("a key that is rejected after a worker has read the courses gets no further call")
 {
-    world w;
-    add_small_course(w);
-    w.add_user(101);
-    w.write_pass(101, 11);
-    w.sql(
+    world world;
+    add_small_course(world);
+    world.add_user(101);
+    world.write_pass(101, 11);
+    world.sql(
         "insert into access.reconcile_queue (user_id, rank) select id, 'single_change' from accounts.users");
-    db::session worker(instance::pool_settings(w));
-    settings_cache known;
-    worker.transact([&](db::transaction& tx) { reconcile_round(tx, known, w.keys, 1, {}); });
-    REQUIRE(w.query_number("select count(*) from access.buyers where due_at <= now()") == 1);
+    db::session worker(instance::pool_settings(world));
+    settings_cache known_courses;
+    worker.transact([&](db::transaction& tx) { reconcile_round(tx, known_courses, world.keys, 1, {}); });
+    REQUIRE(world.query_number("select count(*) from access.buyers where due_at <= now()") == 1);
 
     const auto calls = worker.transact([&](db::transaction& tx) {
         const auto courses = read_courses(tx);
-        w.sql(
+        world.sql(
             "insert into access.provider_health (course_id, ok, problem) values (247644, false, 'refused')");
-        return claim_calls(tx, w.keys, courses, {.max_calls = 1, .duration = 1h}).calls.size();
+        return claim_calls(tx, world.keys, courses, {.max_calls = 1, .duration = 1h}).calls.size();
     });
     CHECK(calls == 0);
 }
 
 TEST_CASE("a clock that is set forward does not make a call unknown while its response is still awaited")
 {
-    world w;
-    add_small_course(w);
-    const auto anna = w.add_user(101);
-    const auto boris = w.add_user(102, "222222222");
-    w.stub.next = {failure_mode::late, failure_mode::cut_before};
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.record_and_deliver_pass(101, 11);
-        co_await w.until("under way", [&] { return w.stub.calls["addbuyer"] == 1; });
-        co_await w.record_and_deliver_pass(102, 12);
-        co_await w.wait_for_unknown_outcome();
-        w.expire_call_claims(); // by the database's clock, of both calls
-        co_await w.wait_for_grant_state(boris, 12, "confirmed");
-        CHECK(w.stub.calls["addbuyer"] == 3);
-        w.stub.release.set();
-        co_await w.wait_for_grant_state(anna, 11, "confirmed");
+    world world;
+    add_small_course(world);
+    const auto anna = world.add_user(101);
+    const auto boris = world.add_user(102, "222222222");
+    world.stub.next = {failure_mode::late, failure_mode::truncated_before};
+    world.run_scenario([&]() -> async::task<void> {
+        co_await world.record_and_deliver_pass(101, 11);
+        co_await world.until("under way", [&] { return world.stub.calls["addbuyer"] == 1; });
+        co_await world.record_and_deliver_pass(102, 12);
+        co_await world.wait_for_unknown_outcome();
+        world.expire_call_claims(); // by the database's clock, of both calls
+        co_await world.wait_for_grant_state(boris, 12, "confirmed");
+        CHECK(world.stub.calls["addbuyer"] == 3);
+        world.stub.release.set();
+        co_await world.wait_for_grant_state(anna, 11, "confirmed");
     });
-    CHECK(w.stub.added["SUB11/123456789"] == 1);
+    CHECK(world.stub.added["SUB11/123456789"] == 1);
 }
 
 TEST_CASE("a call is not repeated while its response waits for the database")
 {
-    world w;
-    add_small_course(w);
-    const auto anna = w.add_user(101);
-    w.add_user(102, "222222222");
-    w.sql(R"(
+    world world;
+    add_small_course(world);
+    const auto anna = world.add_user(101);
+    world.add_user(102, "222222222");
+    world.sql(R"(
     create sequence access.attempts;
     create function access.time_out() returns trigger language plpgsql security definer as $$ begin
       perform nextval('access.attempts');
@@ -90,37 +91,38 @@ TEST_CASE("a call is not repeated while its response waits for the database")
     end $$;
     create trigger time_out before update on access.buyers for each row when (new.state = 'live')
       execute function access.time_out())");
-    w.stub.next = {failure_mode::cut_before};
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.record_and_deliver_pass(102, 12);
-        co_await w.wait_for_unknown_outcome();
-        co_await w.record_and_deliver_pass(101, 11);
-        co_await w.until("a failed attempt to save",
-            [&] { return w.query_number("select is_called::int from access.attempts") == 1; });
-        w.expire_call_claims();
-        co_await w.until("the other call is repeated", [&] { return w.stub.added["SUB12/222222222"] == 1; });
-        w.sql("create or replace function access.time_out() returns trigger language plpgsql"
-              " as 'begin return new; end'");
-        co_await w.wait_for_grant_state(anna, 11, "confirmed");
+    world.stub.next = {failure_mode::truncated_before};
+    world.run_scenario([&]() -> async::task<void> {
+        co_await world.record_and_deliver_pass(102, 12);
+        co_await world.wait_for_unknown_outcome();
+        co_await world.record_and_deliver_pass(101, 11);
+        co_await world.until("a failed attempt to save",
+            [&] { return world.query_number("select is_called::int from access.attempts") == 1; });
+        world.expire_call_claims();
+        co_await world.until(
+            "the other call is repeated", [&] { return world.stub.added["SUB12/222222222"] == 1; });
+        world.sql("create or replace function access.time_out() returns trigger language plpgsql"
+                  " as 'begin return new; end'");
+        co_await world.wait_for_grant_state(anna, 11, "confirmed");
     });
-    CHECK(w.stub.added["SUB11/123456789"] == 1);
+    CHECK(world.stub.added["SUB11/123456789"] == 1);
 }
 
 TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
 {
-    world w;
-    add_small_course(w);
-    const auto anna = w.add_user(101);
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.record_and_deliver_pass(101, 11);
-        co_await w.wait_for_grant_state(anna, 11, "confirmed");
+    world world;
+    add_small_course(world);
+    const auto anna = world.add_user(101);
+    world.run_scenario([&]() -> async::task<void> {
+        co_await world.record_and_deliver_pass(101, 11);
+        co_await world.wait_for_grant_state(anna, 11, "confirmed");
     });
-    w.sql("update access.buyers set request_deadline = now() + interval '1 hour'");
+    world.sql("update access.buyers set request_deadline = now() + interval '1 hour'");
 
     // As save_call_results does, and just when is_idle() is about to read the buyers.
     std::promise<void> is_locked;
     auto settled = std::async(std::launch::async, [&] {
-        db::session worker(instance::pool_settings(w));
+        db::session worker(instance::pool_settings(world));
         worker.transact([&](db::transaction& tx) {
             tx.exec_script("lock table buyers");
             is_locked.set_value();
@@ -135,26 +137,26 @@ TEST_CASE("is_idle() is false while work moves from a call to a dirty student")
         });
     });
     REQUIRE(is_locked.get_future().wait_for(30s) == std::future_status::ready);
-    CHECK_FALSE(w.is_idle());
+    CHECK_FALSE(world.is_idle());
     settled.get();
 }
 
 TEST_CASE("no handler waits for a student's row while it holds their place in the queue")
 {
-    world w;
-    add_small_course(w);
-    const auto anna = w.add_user(101);
+    world world;
+    add_small_course(world);
+    const auto anna = world.add_user(101);
     const std::string request = GENERATE("grant", "revoke", "devices");
     CAPTURE(request);
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.record_and_deliver_pass(101, 11);
-        co_await w.until(
-            "confirmed", [&] { return w.grant_states_of(anna, 11) == "confirmed" && w.is_idle(); });
+    world.run_scenario([&]() -> async::task<void> {
+        co_await world.record_and_deliver_pass(101, 11);
+        co_await world.until(
+            "confirmed", [&] { return world.grant_states_of(anna, 11) == "confirmed" && world.is_idle(); });
 
         // As a settlement does, it locks the student and then marks them. The handler has finished by then, or waits.
         std::promise<void> is_locked;
         auto settled = std::async(std::launch::async, [&] {
-            db::session worker(instance::pool_settings(w));
+            db::session worker(instance::pool_settings(world));
             worker.transact([&](db::transaction& tx) {
                 tx.exec_script("select from students for update");
                 is_locked.set_value();
@@ -178,9 +180,9 @@ TEST_CASE("no handler waits for a student's row while it holds their place in th
         stalled.lesson_id = 11;
         stalled.actor = "anna";
         if (request == "devices")
-            co_await w.deliver(stalled, "boomstream-grant.requests");
+            co_await world.deliver(stalled, "boomstream-grant.requests");
         else
-            co_await w.request_manual_change(anna, 11, request == "grant");
+            co_await world.request_manual_change(anna, 11, request == "grant");
         CHECK_NOTHROW(settled.get());
     });
 }

@@ -44,155 +44,163 @@ struct undo_fixture : world
 
 TEST_CASE("undoing a revoke of all lessons restores only those that were unlocked")
 {
-    undo_fixture w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.set_up();
-        const auto before = w.all_states();
+    undo_fixture fixture;
+    fixture.run_scenario([&]() -> async::task<void> {
+        co_await fixture.set_up();
+        const auto before = fixture.all_states();
         std::map<std::int64_t, base::uuid> requests;
         for (const std::int64_t id : {11, 12, 13})
-            requests[id] = co_await w.request_manual_change(w.anna, id, false);
-        co_await w.until("closed", [&] { return w.grant_states_of(w.anna, 11) == "revoked" && w.is_idle(); });
-        CHECK(w.decision_reason(w.anna, 12) == "locked_manually");
+            requests[id] = co_await fixture.request_manual_change(fixture.anna, id, false);
+        co_await fixture.until("closed",
+            [&] { return fixture.grant_states_of(fixture.anna, 11) == "revoked" && fixture.is_idle(); });
+        CHECK(fixture.decision_reason(fixture.anna, 12) == "locked_manually");
         for (const auto& [lesson, request] : requests) {
             const std::string kind = "revoke";
-            co_await w.request_undo(request, kind, w.anna, lesson);
+            co_await fixture.request_undo(request, kind, fixture.anna, lesson);
         }
-        co_await w.until("as before", [&] { return w.all_states() == before && w.is_idle(); });
-        co_await w.until("answered", [&] { return w.request_state(requests[11]) == "refused"; });
+        co_await fixture.until(
+            "as before", [&] { return fixture.all_states() == before && fixture.is_idle(); });
+        co_await fixture.until("answered", [&] { return fixture.request_state(requests[11]) == "refused"; });
     });
-    CHECK(w.stub.has_buyer("SUB11", "123456789"));
-    CHECK_FALSE(w.stub.has_buyer("SUB12", "123456789"));
-    CHECK_FALSE(w.stub.has_buyer("SUB13", "123456789"));
-    CHECK(w.query_value("select cause from access.v_grants where lesson_id = 11") == "on_pass"); // not manual
-    CHECK(
-        w.query_value("select close_reason from access.v_lesson_decision where lesson_id = 13") == "refund");
+    CHECK(fixture.stub.has_buyer("SUB11", "123456789"));
+    CHECK_FALSE(fixture.stub.has_buyer("SUB12", "123456789"));
+    CHECK_FALSE(fixture.stub.has_buyer("SUB13", "123456789"));
+    CHECK(fixture.query_value("select cause from access.v_grants where lesson_id = 11") ==
+          "on_pass"); // not manual
+    CHECK(fixture.query_value("select close_reason from access.v_lesson_decision where lesson_id = 13") ==
+          "refund");
 }
 
 TEST_CASE("undoing a grant of all lessons locks those that no rule unlocks")
 {
-    undo_fixture w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.set_up();
-        const auto before = w.all_states();
+    undo_fixture fixture;
+    fixture.run_scenario([&]() -> async::task<void> {
+        co_await fixture.set_up();
+        const auto before = fixture.all_states();
         std::map<std::int64_t, base::uuid> requests;
         for (const std::int64_t id : {11, 12, 13})
-            requests[id] = co_await w.request_manual_change(w.anna, id, true);
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
-        co_await w.wait_for_grant_state(w.anna, 13, "confirmed");
+            requests[id] = co_await fixture.request_manual_change(fixture.anna, id, true);
+        co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
+        co_await fixture.wait_for_grant_state(fixture.anna, 13, "confirmed");
         for (const auto& [lesson, request] : requests) {
             const std::string kind = "grant";
-            co_await w.request_undo(request, kind, w.anna, lesson);
+            co_await fixture.request_undo(request, kind, fixture.anna, lesson);
         }
-        co_await w.until("as before", [&] { return w.all_states() == before && w.is_idle(); });
-        CHECK_FALSE(w.stub.has_buyer("SUB12", "123456789"));
+        co_await fixture.until(
+            "as before", [&] { return fixture.all_states() == before && fixture.is_idle(); });
+        CHECK_FALSE(fixture.stub.has_buyer("SUB12", "123456789"));
 
         // The rules hold as before: what is passed later unlocks, and stays.
-        co_await w.record_and_deliver_pass(101, 12);
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
+        co_await fixture.record_and_deliver_pass(101, 12);
+        co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
     });
-    CHECK(w.stub.has_buyer("SUB12", "123456789"));
+    CHECK(fixture.stub.has_buyer("SUB12", "123456789"));
 }
 
 TEST_CASE("an undo that arrives before its request still applies")
 {
-    undo_fixture w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.set_up();
+    undo_fixture fixture;
+    fixture.run_scenario([&]() -> async::task<void> {
+        co_await fixture.set_up();
         events::grant_revoke_requested late;
         late.request_id = base::new_uuid();
-        late.user_id = w.anna;
+        late.user_id = fixture.anna;
         late.course_id = course_id;
         late.lesson_id = 11;
         late.actor = "anna";
         late.reason = "a mistake";
         const std::string kind = "revoke";
-        co_await w.request_undo(late.request_id, kind, w.anna, 11);
-        co_await w.deliver(late, "boomstream-grant.requests");
-        co_await w.until(
-            "answered", [&] { return w.request_state(late.request_id) == "refused" && w.is_idle(); });
-        CHECK(w.grant_states_of(w.anna, 11) == "confirmed");
-        CHECK(w.decision_reason(w.anna, 11) == "passed");
+        co_await fixture.request_undo(late.request_id, kind, fixture.anna, 11);
+        co_await fixture.deliver(late, "boomstream-grant.requests");
+        co_await fixture.until("answered",
+            [&] { return fixture.request_state(late.request_id) == "refused" && fixture.is_idle(); });
+        CHECK(fixture.grant_states_of(fixture.anna, 11) == "confirmed");
+        CHECK(fixture.decision_reason(fixture.anna, 11) == "passed");
     });
-    CHECK(w.count_events("grant_revoked") == 1); // of lesson 13
+    CHECK(fixture.count_events("grant_revoked") == 1); // of lesson 13
 }
 
 TEST_CASE("undoing a revoke restores a lesson that no rule would unlock now")
 {
-    undo_fixture w;
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.set_up();
+    undo_fixture fixture;
+    fixture.run_scenario([&]() -> async::task<void> {
+        co_await fixture.set_up();
         // One lesson's rule has changed since it unlocked, and then the student has left the course.
-        co_await w.record_and_deliver_pass(101, 12);
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
-        w.set_rule("lesson", 12, "manual");
-        w.sql("update learning.enrollments set left_at = now()");
-        events::access_rule_changed e;
-        e.course_id = course_id;
-        e.scope = "lesson";
-        e.scope_id = 12;
-        co_await w.deliver(e);
-        co_await w.until(
-            "stays", [&] { return w.decision_reason(w.anna, 12) == "stays_open" && w.is_idle(); });
-        CHECK(w.decision_reason(w.anna, 11) == "stays_open");
-        const auto before = w.all_states();
-        const auto first = co_await w.request_manual_change(w.anna, 11, false);
-        const auto second = co_await w.request_manual_change(w.anna, 12, false);
-        co_await w.wait_for_grant_state(w.anna, 11, "revoked");
-        co_await w.wait_for_grant_state(w.anna, 12, "revoked");
+        co_await fixture.record_and_deliver_pass(101, 12);
+        co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
+        fixture.set_rule("lesson", 12, "manual");
+        fixture.sql("update learning.enrollments set left_at = now()");
+        events::access_rule_changed event;
+        event.course_id = course_id;
+        event.scope = "lesson";
+        event.scope_id = 12;
+        co_await fixture.deliver(event);
+        co_await fixture.until("stays",
+            [&] { return fixture.decision_reason(fixture.anna, 12) == "stays_open" && fixture.is_idle(); });
+        CHECK(fixture.decision_reason(fixture.anna, 11) == "stays_open");
+        const auto before = fixture.all_states();
+        const auto first = co_await fixture.request_manual_change(fixture.anna, 11, false);
+        const auto second = co_await fixture.request_manual_change(fixture.anna, 12, false);
+        co_await fixture.wait_for_grant_state(fixture.anna, 11, "revoked");
+        co_await fixture.wait_for_grant_state(fixture.anna, 12, "revoked");
         const std::string kind = "revoke";
-        co_await w.request_undo(first, kind, w.anna, 11);
-        co_await w.request_undo(second, kind, w.anna, 12);
-        co_await w.until("as before", [&] { return w.all_states() == before && w.is_idle(); });
+        co_await fixture.request_undo(first, kind, fixture.anna, 11);
+        co_await fixture.request_undo(second, kind, fixture.anna, 12);
+        co_await fixture.until(
+            "as before", [&] { return fixture.all_states() == before && fixture.is_idle(); });
     });
-    CHECK(w.stub.count_buyers("SUB11") == 1);
-    CHECK(w.stub.count_buyers("SUB12") == 1);
+    CHECK(fixture.stub.count_buyers("SUB11") == 1);
+    CHECK(fixture.stub.count_buyers("SUB12") == 1);
 }
 
 TEST_CASE("undoing both a manual grant and a manual revoke leaves the lesson locked by its rule")
 {
-    undo_fixture w;
-    w.run_scenario([&]() -> async::task<void> {
-        const auto opened = co_await w.request_manual_change(w.anna, 12, true);
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
-        const auto closed = co_await w.request_manual_change(w.anna, 12, false);
-        co_await w.wait_for_grant_state(w.anna, 12, "revoked");
+    undo_fixture fixture;
+    fixture.run_scenario([&]() -> async::task<void> {
+        const auto opened = co_await fixture.request_manual_change(fixture.anna, 12, true);
+        co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
+        const auto closed = co_await fixture.request_manual_change(fixture.anna, 12, false);
+        co_await fixture.wait_for_grant_state(fixture.anna, 12, "revoked");
         const std::string grant = "grant", revoke = "revoke";
-        co_await w.request_undo(opened, grant, w.anna, 12);
-        co_await w.request_undo(closed, revoke, w.anna, 12);
-        co_await w.until("as before", [&] {
-            return w.decision_reason(w.anna, 12) == "not_passed" && w.grant_states_of(w.anna, 12) == "(none)";
+        co_await fixture.request_undo(opened, grant, fixture.anna, 12);
+        co_await fixture.request_undo(closed, revoke, fixture.anna, 12);
+        co_await fixture.until("as before", [&] {
+            return fixture.decision_reason(fixture.anna, 12) == "not_passed" &&
+                   fixture.grant_states_of(fixture.anna, 12) == "(none)";
         });
-        co_await w.until("quiet", [&] { return w.is_idle(); });
+        co_await fixture.until("quiet", [&] { return fixture.is_idle(); });
     });
-    CHECK(w.stub.count_buyers("SUB12") == 0);
+    CHECK(fixture.stub.count_buyers("SUB12") == 0);
 }
 
 TEST_CASE("a manual request is executed even if its event was lost, and an unrecorded one is not")
 {
-    undo_fixture w;
-    w.run_scenario([&]() -> async::task<void> {
-        const auto user = base::to_string(w.anna);
-        w.sql("insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, reason,"
-              " requested_at) values (gen_random_uuid(), 'grant', 247644, 12, '" +
-              user + "', 'olga', 'was ill', now() - interval '2 minutes')");
-        co_await enqueue_unfinished_students(w.daemons[0]->context);
-        co_await w.wait_for_grant_state(w.anna, 12, "confirmed");
-        CHECK(w.query_value("select actor || ': ' || reason from access.requests") == "olga: was ill");
+    undo_fixture fixture;
+    fixture.run_scenario([&]() -> async::task<void> {
+        const auto user = base::to_string(fixture.anna);
+        fixture.sql(
+            "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, reason,"
+            " requested_at) values (gen_random_uuid(), 'grant', 247644, 12, '" +
+            user + "', 'olga', 'was ill', now() - interval '2 minutes')");
+        co_await enqueue_unfinished_students(fixture.daemons[0]->context);
+        co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
+        CHECK(fixture.query_value("select actor || ': ' || reason from access.requests") == "olga: was ill");
 
         events::grant_requested forged;
-        forged.request_id = base::parse_uuid(w.query_value("select request_id from access.requests")).value();
-        forged.user_id = w.anna;
+        forged.request_id =
+            base::parse_uuid(fixture.query_value("select request_id from access.requests")).value();
+        forged.user_id = fixture.anna;
         forged.course_id = course_id;
         forged.lesson_id = 13; // the request was about another
         forged.actor = "admin-token";
         const auto envelope = events::wrap("test", forged);
-        const auto* entry =
-            w.daemons[0]->subs.find("boomstream-grant.requests", envelope.type, envelope.version);
+        const auto* entry = fixture.daemons[0]->subscriptions.find(
+            "boomstream-grant.requests", envelope.type, envelope.version);
         events::message_context context;
         context.envelope = envelope;
         const auto verdict = co_await entry->handler(context);
         CHECK(verdict.what() == events::verdict::kind::dead_letter);
-        co_await w.until("nothing to do", [&] { return w.is_idle(); });
-        CHECK(w.grant_states_of(w.anna, 13) == "(none)");
+        co_await fixture.until("nothing to do", [&] { return fixture.is_idle(); });
+        CHECK(fixture.grant_states_of(fixture.anna, 13) == "(none)");
     });
 }

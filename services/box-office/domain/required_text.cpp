@@ -5,13 +5,13 @@
 
 namespace coursegate::box_office {
 
-using texts::say;
+using texts::msg;
 
 std::string validate_required_text(const std::string& text, const std::string& field, std::size_t limit)
 {
     auto out = site::validate_form_line(text, field, limit);
     if (out.empty())
-        throw site::validation_error(field, say("This field is required."));
+        throw site::validation_error(field, msg("This field is required."));
     return out;
 }
 

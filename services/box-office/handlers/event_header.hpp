@@ -9,6 +9,7 @@
 namespace coursegate::box_office {
 
 // The value of `header` for event_header.part.html, which names the tabs.
-nlohmann::json event_header_data(const context& ctx, const visitor& who, const show& show, const char* tab);
+nlohmann::json event_header_data(
+    const context& ctx, const visitor& viewer, const show& show, const char* tab);
 
 } // namespace coursegate::box_office

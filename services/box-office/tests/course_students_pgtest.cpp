@@ -8,16 +8,17 @@ namespace coursegate::box_office::tests {
 TEST_CASE("an event for students admits the enrolled, buyers and guests while they have access",
     "[shows][with-guest-list]")
 {
-    school s;
-    const auto page = "/events/" + base::to_string(s.add_show("audience = 'course', is_live = true").show_id);
-    const auto buyer = s.add_person("buyer");
-    const auto lesson_buyer = s.add_person("lesson");
+    school_fixture school;
+    const auto page =
+        "/events/" + base::to_string(school.add_show("audience = 'course', is_live = true").show_id);
+    const auto buyer = school.add_person("buyer");
+    const auto lesson_buyer = school.add_person("lesson");
     for (const auto* name :
         {"early", "late", "left", "noted", "guest", "expired", "future", "other", "canary"})
-        s.add_person(name);
-    s.stub_billing_view("v_entitlements");
-    s.stub_billing_view("v_reserved_courses");
-    s.sql(R"(
+        school.add_person(name);
+    school.stub_billing_view("v_entitlements");
+    school.stub_billing_view("v_reserved_courses");
+    school.sql(R"(
     update accounts.users set stepik_user_id = array_position('{early,late,left,noted}', first_name),
       stepik_id_scope_course_ids = case when first_name = 'noted' then '{6}'::bigint[] end;
     insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source, left_at)
@@ -31,21 +32,21 @@ TEST_CASE("an event for students admits the enrolled, buyers and guests while th
         ('future', 5, null, 'infinity', null), ('other', 6, null, now(), null), ('canary', 5, null, now(), null))
         e (first_name, course, lesson, since, until) using (first_name))");
     const auto names_in = [&](const std::string& view) {
-        return s.query_value(
+        return school.query_value(
             "select coalesce(string_agg(first_name, ' ' order by first_name), '') from tickets." + view +
             " join accounts.users on id = user_id where why = 'course'");
     };
     CHECK(names_in("v_admitted") == "buyer early guest late");
     CHECK(names_in("v_stream_rights") == "buyer early guest late");
-    CHECK(s.gateway.get(buyer, page).status == 200);
-    CHECK_THAT(s.gateway.get(buyer, "/events").text, Catch::Contains("Open evening"));
-    CHECK(s.gateway.get(lesson_buyer, page).status == 404);
+    CHECK(school.gateway.get(buyer, page).status == 200);
+    CHECK_THAT(school.gateway.get(buyer, "/events").text, Catch::Contains("Open evening"));
+    CHECK(school.gateway.get(lesson_buyer, page).status == 404);
 
-    s.sql("insert into billing.test_v_reserved_courses (course_id, since) values (5, '2021-01-01')");
+    school.sql("insert into billing.test_v_reserved_courses (course_id, since) values (5, '2021-01-01')");
     CHECK(names_in("v_stream_rights") == "buyer early guest");
-    s.sql("insert into accounts.student_expiries select id, 5, now() from accounts.users");
+    school.sql("insert into accounts.student_expiries select id, 5, now() from accounts.users");
     CHECK(names_in("v_stream_rights") == "buyer guest");
-    s.sql("update catalog.courses set access_until = now()");
+    school.sql("update catalog.courses set access_until = now()");
     CHECK(names_in("v_stream_rights").empty());
 }
 

@@ -22,35 +22,36 @@ TEST_CASE("show validation names the first invalid field", "[shows]")
         void (*change)(show_input&);
     } cases[] = {
         {"none", [](show_input&) {}},
-        {"title", [](show_input& in) { in.details.title = in.details.venue = ""; }},
-        {"venue", [](show_input& in) { in.details.venue = ""; }},
-        {"is_live", [](show_input& in) { in.details.is_live = true; }},
-        {"ends_at", [](show_input& in) { in.details.ends_at = in.details.starts_at; }},
-        {"ticket_types[0].amount", [](show_input& in) { in.ticket_types.clear(); }},
-        {"ticket_types[1].title", [](show_input& in) { in.ticket_types.push_back(in.ticket_types[0]); }},
-        {"ticket_types[0].currency", [](show_input& in) { in.ticket_types[0].currency = "XTR"; }},
-        {"ticket_types[0].capacity", [](show_input& in) { in.ticket_types[0].capacity = 2; }},
-        {"none", [](show_input& in) { in.ticket_types[0].capacity = 3; }},
+        {"title", [](show_input& input) { input.details.title = input.details.venue = ""; }},
+        {"venue", [](show_input& input) { input.details.venue = ""; }},
+        {"is_live", [](show_input& input) { input.details.is_live = true; }},
+        {"ends_at", [](show_input& input) { input.details.ends_at = input.details.starts_at; }},
+        {"ticket_types[0].amount", [](show_input& input) { input.ticket_types.clear(); }},
+        {"ticket_types[1].title",
+            [](show_input& input) { input.ticket_types.push_back(input.ticket_types[0]); }},
+        {"ticket_types[0].currency", [](show_input& input) { input.ticket_types[0].currency = "XTR"; }},
+        {"ticket_types[0].capacity", [](show_input& input) { input.ticket_types[0].capacity = 2; }},
+        {"none", [](show_input& input) { input.ticket_types[0].capacity = 3; }},
     };
     const seat_counter three_taken = [](const auto&) { return 3; };
-    for (const auto& c : cases) {
-        show_input in;
-        in.details.title = "Open evening";
-        in.details.venue = "Main Street 1";
-        in.details.time_zone = "Europe/Moscow";
-        in.details.ends_at = in.details.starts_at + std::chrono::hours(2);
-        in.ticket_types.push_back({.title = "Stalls", .currency = "RUB", .amount = 50000});
-        c.change(in);
+    for (const auto& test_case : cases) {
+        show_input input;
+        input.details.title = "Open evening";
+        input.details.venue = "Main Street 1";
+        input.details.time_zone = "Europe/Moscow";
+        input.details.ends_at = input.details.starts_at + std::chrono::hours(2);
+        input.ticket_types.push_back({.title = "Stalls", .currency = "RUB", .amount = 50000});
+        test_case.change(input);
         std::string rejected = "none";
         try {
-            normalize_show(in.details, false, {});
-            normalize_ticket_types(in);
-            merge_ticket_types(three_taken, in, {});
+            normalize_show(input.details, false, {});
+            normalize_ticket_types(input);
+            merge_ticket_types(three_taken, input, {});
         }
         catch (const site::request_error& e) {
             rejected = e.field();
         }
-        CHECK(rejected == c.field);
+        CHECK(rejected == test_case.field);
     }
 }
 
@@ -71,15 +72,16 @@ TEST_CASE("a refund follows the schedule or needs the seller's approval", "[tick
         {"a cancelled show is never refunded in part", 101, 50, true, 101, true},
         {"a cancelled show with a full refund", 101, 100, true, 101, false},
     };
-    for (const auto& c : cases) {
-        INFO(c.name);
-        ticket t;
-        t.can_return = true;
-        t.is_cancelled = c.is_cancelled;
-        const refund_policy policy{true, {c.price, base::parse_currency("RUB").value()}, c.percent};
-        const auto terms = calculate_refund_terms(t, policy, {});
-        CHECK(terms.amount.parts == c.refund);
-        CHECK(terms.needs_approval == c.needs_approval);
+    for (const auto& test_case : cases) {
+        INFO(test_case.name);
+        ticket ticket;
+        ticket.can_return = true;
+        ticket.is_cancelled = test_case.is_cancelled;
+        const refund_policy policy{
+            true, {test_case.price, base::parse_currency("RUB").value()}, test_case.percent};
+        const auto terms = calculate_refund_terms(ticket, policy, {});
+        CHECK(terms.amount.parts == test_case.refund);
+        CHECK(terms.needs_approval == test_case.needs_approval);
     }
 }
 
@@ -87,9 +89,9 @@ TEST_CASE("only an unchanged code from an accepted key is authentic", "[tickets]
 {
     const base::keyring keys{base::secret(base::to_base64(std::string(32, 'k')))};
     const auto key = generate_signing_key(keys, 1);
-    ticket t;
-    t.show_number = 7;
-    const auto code = signed_ticket_code(keys, 1, key.encrypted_private_key, t);
+    ticket ticket;
+    ticket.show_number = 7;
+    const auto code = signed_ticket_code(keys, 1, key.encrypted_private_key, ticket);
     auto altered = decode_code_bytes(code);
     altered.at(9) = 1; // This byte is part of the ticket's number.
 
@@ -108,9 +110,9 @@ TEST_CASE("only an unchanged code from an accepted key is authentic", "[tickets]
     };
     for (const auto& c : cases) {
         INFO(c.name);
-        CHECK(code_rejection_reason(c.code, {c.accepted}, t.show_number, {}) == c.reason);
+        CHECK(code_rejection_reason(c.code, {c.accepted}, ticket.show_number, {}) == c.reason);
     }
-    CHECK_THROWS(signed_ticket_code(keys, 2, key.encrypted_private_key, t));
+    CHECK_THROWS(signed_ticket_code(keys, 2, key.encrypted_private_key, ticket));
 }
 
 } // namespace coursegate::box_office::tests

@@ -19,10 +19,10 @@ struct show_ids
     base::uuid ticket_type_id;
 };
 
-class school : public testkit::database
+class school_fixture : public testkit::database
 {
 public:
-    school()
+    school_fixture()
     {
         sql("insert into catalog.courses (course_id, title, source, stepik_client_id, stepik_client_secret_ciphertext)"
             " select n, 'Course ' || n, 'admin', 'x', 'x' from unnest('{5,6}'::int[]) n");
@@ -37,7 +37,7 @@ public:
         });
         gateway.forward_to(server);
     }
-    ~school()
+    ~school_fixture()
     {
         testkit::run(loop, [this]() -> async::task<void> {
             co_await server.stop();

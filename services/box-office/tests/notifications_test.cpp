@@ -8,10 +8,10 @@ namespace coursegate::box_office::tests {
 TEST_CASE("turning reminders off silences only the changes of a course's online lessons", "[notifications]")
 {
     const auto topic_of = [](const char* audience, bool is_online) {
-        show s;
-        s.audience = audience;
-        s.is_online = is_online;
-        return show_change_notification(s, s, base::new_uuid(), false, base::now()).effective_topic();
+        show show;
+        show.audience = audience;
+        show.is_online = is_online;
+        return show_change_notification(show, show, base::new_uuid(), false, base::now()).effective_topic();
     };
     CHECK(topic_of("course", true) == "events");
     CHECK(topic_of("course", false) == "account");

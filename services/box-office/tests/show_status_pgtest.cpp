@@ -7,12 +7,12 @@ namespace coursegate::box_office::tests {
 
 TEST_CASE("a free event counts registrations instead of tickets sold", "[shows]")
 {
-    school s;
-    const auto overview = "/admin/events/" + base::to_string(s.add_show().show_id);
-    CHECK_THAT(s.gateway.get(s.clara, overview).text, Catch::Contains("<dt>Tickets sold</dt>"));
+    school_fixture school;
+    const auto overview = "/admin/events/" + base::to_string(school.add_show().show_id);
+    CHECK_THAT(school.gateway.get(school.clara, overview).text, Catch::Contains("<dt>Tickets sold</dt>"));
 
-    s.sql("update tickets.ticket_types set amount = 0");
-    CHECK_THAT(s.gateway.get(s.clara, overview).text, Catch::Contains("<dt>Registrations</dt>"));
+    school.sql("update tickets.ticket_types set amount = 0");
+    CHECK_THAT(school.gateway.get(school.clara, overview).text, Catch::Contains("<dt>Registrations</dt>"));
 }
 
 } // namespace coursegate::box_office::tests

@@ -11,12 +11,12 @@ namespace coursegate::box_office::tests {
 
 TEST_CASE("reconcile_order makes an order's tickets match what billing has sold", "[tickets]")
 {
-    school s;
-    s.add_show();
-    s.stub_billing_view("v_bought_goods");
-    s.sql("insert into billing.test_v_bought_goods (order_id, item_id, user_id, quantity, returned)"
-          " select md5('order')::uuid, ticket_type_id, " +
-          school::quoted(s.add_person().user_id) + ", 2, 0 from tickets.ticket_types");
+    school_fixture school;
+    school.add_show();
+    school.stub_billing_view("v_bought_goods");
+    school.sql("insert into billing.test_v_bought_goods (order_id, item_id, user_id, quantity, returned)"
+               " select md5('order')::uuid, ticket_type_id, " +
+               school_fixture::quoted(school.add_person().user_id) + ", 2, 0 from tickets.ticket_types");
 
     const std::string reconcile = "select what from tickets.reconcile_order(md5('order')::uuid)";
     const std::string issued = reconcile + ";";
@@ -32,7 +32,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
     const std::string both_valid = "(valid,) (valid,)";
     const std::string second_stays = "(returned,billing) (valid,)";
 
-    testkit::check_sql_cases(s, "box-office",
+    testkit::check_sql_cases(school, "box-office",
         "select state, returned_by from tickets.tickets order by ordinal",
         {
             {"a new order", "", reconcile, "(made) (made)", both_valid},
@@ -69,7 +69,7 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
                 "insert into tickets.refunded_shows select show_id, 'Clara' from tickets.shows", reconcile,
                 "(made) (made) (returned) (returned)", "(returned,staff) (returned,staff)"},
         });
-    testkit::check_sql_cases(s, "box-office",
+    testkit::check_sql_cases(school, "box-office",
         "select distinct holder_id = user_id, buyer_id = user_id from tickets.tickets, billing.v_bought_goods",
         {
             {"the buyer holds the tickets", "", reconcile, "(made) (made)", "(t,t)"},
@@ -81,15 +81,15 @@ TEST_CASE("reconcile_order makes an order's tickets match what billing has sold"
 
 TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance]")
 {
-    school s;
-    s.add_show();
-    s.sql(
+    school_fixture school;
+    school.add_show();
+    school.sql(
         "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal)"
         " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
         "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names)"
         " select md5(name)::uuid, show_id, name, name::bytea, false from tickets.shows, unnest('{A,B}'::text[]) name");
-    const auto other_show = school::quoted(s.add_show().show_id);
-    s.sql("update tickets.shows set starts_at = now(), ends_at = now() + interval '2 hours'");
+    const auto other_show = school_fixture::quoted(school.add_show().show_id);
+    school.sql("update tickets.shows set starts_at = now(), ends_at = now() + interval '2 hours'");
 
     // Each entrance uses one scan id, so its second scan is a retry. `admitted` is the device's own decision.
     const auto scan = [](const std::string& entrance, const std::string& admitted = "null",
@@ -102,7 +102,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
     const std::string closed_an_hour_ago =
         "update tickets.shows set starts_at = now() - interval '9 hours', ends_at = now() - interval '7 hours'";
 
-    testkit::check_sql_cases(s, "box-office",
+    testkit::check_sql_cases(school, "box-office",
         "select title, is_admitted, rejection_reason from tickets.scans join tickets.entrances using (entrance_id) order by 1",
         {
             {"a valid ticket", "", scan("A"), "(,)", "(A,t,)"},
@@ -123,7 +123,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
             {"an offline scan from before closing", closed_an_hour_ago, scan("A", "true", 2), "(,)",
                 "(A,t,)"},
         });
-    testkit::check_sql_cases(s, "box-office",
+    testkit::check_sql_cases(school, "box-office",
         "select scanned_at = opens_at, scanned_at = now() from tickets.scans join tickets.entrance_facts using (entrance_id)",
         {
             {"a device clock that is far behind", "", scan("A", "true", 100), "(,)", "(t,f)"},
@@ -131,7 +131,7 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
         });
     const std::string many_scans =
         "select tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, n <= 12, now()) from generate_series(1, 24) n";
-    testkit::check_sql_cases(s, "box-office",
+    testkit::check_sql_cases(school, "box-office",
         "select is_admitted, count(*) from tickets.scans group by 1 order by 1",
         {
             {"a door stores ten entries and ten refusals", many_scans, scan("A"), "(duplicate,A)",
@@ -142,9 +142,9 @@ TEST_CASE("record_scan stores a scan once and reports any objection", "[entrance
 
 TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
 {
-    school s;
-    s.add_show();
-    s.sql(
+    school_fixture school;
+    school.add_show();
+    school.sql(
         "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal)"
         " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), 1 from tickets.ticket_types;"
         "insert into tickets.entrances (entrance_id, show_id, title, secret_hash, shows_attendee_names)"
@@ -160,7 +160,7 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
                local(time) + ")";
     };
     const auto workshop = lasts("05 09:00", "07 18:00");
-    testkit::check_sql_cases(s, "box-office", "select ordinal from tickets.entries order by scanned_at",
+    testkit::check_sql_cases(school, "box-office", "select ordinal from tickets.entries order by scanned_at",
         {
             {"the next morning", workshop + scan("05 17:00"), scan("06 08:30"), "()", "(1) (1)"},
             {"across midnight in UTC", workshop + scan("05 09:00"), scan("05 14:00"), "(duplicate)",
@@ -175,7 +175,7 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
             {"an evening and a morning", lasts("04 18:00", "05 12:00") + scan("04 18:00"), scan("05 09:00"),
                 "()", "(1) (1)"},
         });
-    testkit::check_sql_cases(s, "box-office", "select count(*) from tickets.entries where ordinal = 1",
+    testkit::check_sql_cases(school, "box-office", "select count(*) from tickets.entries where ordinal = 1",
         {{"the bound on scans is per day",
             lasts("01 09:00", "14 18:00") +
                 "select tickets.record_scan(md5('A')::uuid, gen_random_uuid(), 1, 1, true, " +
@@ -185,17 +185,17 @@ TEST_CASE("a ticket admits once on each of the venue's days", "[entrance]")
 
 TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
 {
-    school s;
-    s.add_show("is_live = true");
-    s.stub_billing_view("v_bought_goods");
-    s.sql(
+    school_fixture school;
+    school.add_show("is_live = true");
+    school.stub_billing_view("v_bought_goods");
+    school.sql(
         "insert into stage.streams (show_id) select show_id from tickets.shows;"
         "insert into tickets.tickets (ticket_id, show_id, ticket_type_id, order_id, ordinal, buyer_id, holder_id)"
         " select gen_random_uuid(), show_id, ticket_type_id, gen_random_uuid(), n, md5('anna')::uuid, md5('anna')::uuid"
         " from tickets.ticket_types, generate_series(1, 3) n");
-    const auto watched = [](int tickets, const std::string& when = "now() - interval '1 hour'") {
+    const auto watched = [](int tickets, const std::string& watched_at = "now() - interval '1 hour'") {
         return "insert into stage.viewed_minutes (show_id, user_id, minute, seconds, tickets) select show_id, md5('anna')::uuid, " +
-               when + ", 60, " + std::to_string(tickets) + " from tickets.shows;";
+               watched_at + ", 60, " + std::to_string(tickets) + " from tickets.shows;";
     };
     const auto moved = [](const std::string& by) {
         return "update tickets.shows set starts_at = starts_at + '" + by + "', ends_at = ends_at + '" + by +
@@ -213,10 +213,10 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
         " values (gen_random_uuid(), md5('season')::uuid, md5('anna')::uuid, now(), now() + interval '1 year');";
     const std::string no_tickets = "delete from tickets.tickets;";
     const std::string used_orders = "select count(*) from tickets.v_used_goods";
-    testkit::check_sql_cases(s, "billing", "select count(*) from billing.v_bought_goods",
+    testkit::check_sql_cases(school, "billing", "select count(*) from billing.v_bought_goods",
         {{"billing sees it", season + no_tickets + watched(1), "select count(*) from billing.v_used_goods",
             "(1)", "(1)"}});
-    testkit::check_sql_cases(s, "box-office",
+    testkit::check_sql_cases(school, "box-office",
         "select ordinal from tickets.ticket_facts where can_return or can_transfer order by 1",
         {
             {"nothing", "", used_orders, "(0)", "(1) (2) (3)"},
@@ -236,17 +236,18 @@ TEST_CASE("what was used to watch cannot be returned", "[tickets][with-stage]")
 
 TEST_CASE("staff who cannot edit a show do not get its join link", "[tickets]")
 {
-    school s;
+    school_fixture school;
     const auto id =
-        base::to_string(s.add_show("is_online = true, join_url = 'https://example.org/room42'").show_id);
+        base::to_string(school.add_show("is_online = true, join_url = 'https://example.org/room42'").show_id);
     for (const std::string role : {"admin", "support", "ops"}) {
-        auto who = s.add_person();
+        auto who = school.add_person();
         who.roles = {role};
         for (const auto& path :
             {std::string("/v1/shows"), "/v1/shows/" + id, "/admin/events/" + id + "/edit"})
         {
             INFO(role << " " << path);
-            CHECK((s.gateway.get(who, path).text.find("room42") != std::string::npos) == (role == "admin"));
+            CHECK((school.gateway.get(who, path).text.find("room42") != std::string::npos) ==
+                  (role == "admin"));
         }
     }
 }

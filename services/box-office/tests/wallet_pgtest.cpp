@@ -14,7 +14,7 @@
 namespace coursegate::box_office::tests {
 namespace {
 
-struct reminder_fixture : school
+struct reminder_fixture : school_fixture
 {
     // Somebody who has held a ticket for a week. `changes` is SQL.
     site::visitor add_ticket_holder(const std::string& name, const std::string& changes = "ordinal = 1")
@@ -55,125 +55,127 @@ struct reminder_fixture : school
 
 TEST_CASE("attendees are reminded a day and an hour before, once for each start time", "[wallet]")
 {
-    reminder_fixture s;
-    s.add_show("audience = 'course'");
-    s.transact([&](db::transaction& tx) { ensure_signing_key(tx, s.keys); });
-    s.add_ticket_holder("Anna");
-    s.add_ticket_holder("Returned", "state = 'returned', returned_by = 'staff'");
-    const auto late = s.add_ticket_holder("Late", "held_since = now() - interval '2 hours'");
-    const auto asleep = s.add_ticket_holder("Asleep");
-    s.add_ticket_holder("Friend", "issue = 2, holder_id = " + s.quoted(s.add_person("Gifted").user_id));
-    s.sql(
+    reminder_fixture school;
+    school.add_show("audience = 'course'");
+    school.transact([&](db::transaction& tx) { ensure_signing_key(tx, school.keys); });
+    school.add_ticket_holder("Anna");
+    school.add_ticket_holder("Returned", "state = 'returned', returned_by = 'staff'");
+    const auto late = school.add_ticket_holder("Late", "held_since = now() - interval '2 hours'");
+    const auto asleep = school.add_ticket_holder("Asleep");
+    school.add_ticket_holder(
+        "Friend", "issue = 2, holder_id = " + school.quoted(school.add_person("Gifted").user_id));
+    school.sql(
         "update accounts.users set time_zone = 'No/Where', quiet_from = (now() at time zone 'UTC') - interval '1 hour',"
         " quiet_to = (now() at time zone 'UTC') + interval '5 hours' where id = " +
-        s.quoted(asleep.user_id) +
+        school.quoted(asleep.user_id) +
         ";"
         "update accounts.users set stepik_user_id = 7 where id = " +
-        s.quoted(s.add_person("Student").user_id) +
+        school.quoted(school.add_person("Student").user_id) +
         ";"
         "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
         " values (5, 7, now(), now(), false, gen_random_uuid())");
 
-    s.set_start_in("25 hours");
-    CHECK(s.send_due_reminders().empty());
-    s.set_start_in("23 hours");
-    s.sql("alter table tickets.outbox add constraint crashes check (false) not valid");
-    CHECK_THROWS(testkit::run(s.loop, [&] { return send_reminders(s.pool, s.keys); }));
-    s.sql("alter table tickets.outbox drop constraint crashes");
+    school.set_start_in("25 hours");
+    CHECK(school.send_due_reminders().empty());
+    school.set_start_in("23 hours");
+    school.sql("alter table tickets.outbox add constraint crashes check (false) not valid");
+    CHECK_THROWS(testkit::run(school.loop, [&] { return send_reminders(school.pool, school.keys); }));
+    school.sql("alter table tickets.outbox drop constraint crashes");
     // Clara is the author, and telegram-bot applies no limit to staff.
-    CHECK(s.send_due_reminders() == "Anna day, Clara day unasked, Student day unasked");
-    CHECK(s.send_due_reminders().empty());
-    s.sql("update accounts.users set quiet_from = null, quiet_to = null where id = " +
-          s.quoted(asleep.user_id));
-    CHECK(s.send_due_reminders() == "Asleep day");
+    CHECK(school.send_due_reminders() == "Anna day, Clara day unasked, Student day unasked");
+    CHECK(school.send_due_reminders().empty());
+    school.sql("update accounts.users set quiet_from = null, quiet_to = null where id = " +
+               school.quoted(asleep.user_id));
+    CHECK(school.send_due_reminders() == "Asleep day");
 
     // Rescheduling suppresses reminders at first; the new time gets its own later.
-    s.sql("update tickets.shows set starts_at = now() + interval '22 hours'");
-    CHECK(s.send_due_reminders().empty());
-    s.set_start_in("22 hours");
-    CHECK(s.send_due_reminders() == "Anna day, Asleep day, Clara day unasked, Student day unasked");
-    s.set_start_in("5 hours");
-    CHECK(s.send_due_reminders().empty());
+    school.sql("update tickets.shows set starts_at = now() + interval '22 hours'");
+    CHECK(school.send_due_reminders().empty());
+    school.set_start_in("22 hours");
+    CHECK(school.send_due_reminders() == "Anna day, Asleep day, Clara day unasked, Student day unasked");
+    school.set_start_in("5 hours");
+    CHECK(school.send_due_reminders().empty());
 
-    s.set_start_in("59 minutes");
+    school.set_start_in("59 minutes");
     CHECK(
-        s.send_due_reminders() ==
+        school.send_due_reminders() ==
         "Anna hour urgent qr, Asleep hour urgent qr, Clara hour unasked, Late hour urgent qr, Student hour unasked");
-    s.set_start_in("9 minutes");
-    CHECK(s.send_due_reminders().empty());
-    s.sql("update tickets.shows set state = 'cancelled'");
-    s.set_start_in("58 minutes");
-    CHECK(s.send_due_reminders().empty());
+    school.set_start_in("9 minutes");
+    CHECK(school.send_due_reminders().empty());
+    school.sql("update tickets.shows set state = 'cancelled'");
+    school.set_start_in("58 minutes");
+    CHECK(school.send_due_reminders().empty());
 
-    s.transact([&](db::transaction& tx) { delete_user_reminders(tx, late.user_id); });
-    CHECK(s.query_number(
-              "select count(*) from tickets.reminders where user_id = " + s.quoted(late.user_id)) == 0);
+    school.transact([&](db::transaction& tx) { delete_user_reminders(tx, late.user_id); });
+    CHECK(school.query_number(
+              "select count(*) from tickets.reminders where user_id = " + school.quoted(late.user_id)) == 0);
 }
 
 TEST_CASE(
     "tickets are delivered once despite a crash, without those that were transferred meanwhile", "[wallet]")
 {
     using namespace boost::asio::experimental::awaitable_operators;
-    reminder_fixture s;
-    s.add_show();
-    s.transact([&](db::transaction& tx) { ensure_signing_key(tx, s.keys); });
-    const auto anna = s.add_ticket_holder("Anna");
-    s.add_ticket_holder("Friend", "issue = 2");
-    s.sql("update tickets.tickets set buyer_id = " + s.quoted(anna.user_id) +
-          ";"
-          "insert into tickets.deliveries select 'bought', 'made', array_agg(ticket_id) from tickets.tickets;"
-          "alter table tickets.outbox add constraint crashes check (false) not valid");
-    const auto deliver = [&]() -> async::task<void> { co_await deliver_next_tickets(s.ctx); };
-    CHECK_THROWS(testkit::run(s.loop, deliver));
-    s.sql("update tickets.deliveries set created_at = now() - interval '2 minutes'");
-    CHECK(s.query_value("select kind from tickets.tickets_problems") == "tickets_missing");
-    s.sql("alter table tickets.outbox drop constraint crashes");
-    testkit::run(s.loop, [&]() -> async::task<void> { co_await (deliver() && deliver()); });
-    CHECK(s.query_value(
+    reminder_fixture school;
+    school.add_show();
+    school.transact([&](db::transaction& tx) { ensure_signing_key(tx, school.keys); });
+    const auto anna = school.add_ticket_holder("Anna");
+    school.add_ticket_holder("Friend", "issue = 2");
+    school.sql(
+        "update tickets.tickets set buyer_id = " + school.quoted(anna.user_id) +
+        ";"
+        "insert into tickets.deliveries select 'bought', 'made', array_agg(ticket_id) from tickets.tickets;"
+        "alter table tickets.outbox add constraint crashes check (false) not valid");
+    const auto deliver = [&]() -> async::task<void> { co_await deliver_next_tickets(school.ctx); };
+    CHECK_THROWS(testkit::run(school.loop, deliver));
+    school.sql("update tickets.deliveries set created_at = now() - interval '2 minutes'");
+    CHECK(school.query_value("select kind from tickets.tickets_problems") == "tickets_missing");
+    school.sql("alter table tickets.outbox drop constraint crashes");
+    testkit::run(school.loop, [&]() -> async::task<void> { co_await (deliver() && deliver()); });
+    CHECK(school.query_value(
               "select string_agg(name, ' ' order by name) from tickets.outbox,"
               " json_object_keys(body::json #> '{data,attachments}') name") == "event.ics ticket-1.pdf");
-    CHECK(s.query_number("select count(*) from tickets.deliveries") == 0);
+    CHECK(school.query_number("select count(*) from tickets.deliveries") == 0);
 }
 
 TEST_CASE("a paid ticket that cannot be issued yet is listed as pending, then shown, and removed with its "
           "holder",
     "[wallet]")
 {
-    school s;
-    const auto anna = s.add_person();
-    const auto show = s.add_show();
-    s.stub_billing_view("v_bought_goods");
-    s.sql(
+    school_fixture school;
+    const auto anna = school.add_person();
+    const auto show = school.add_show();
+    school.stub_billing_view("v_bought_goods");
+    school.sql(
         "insert into billing.test_v_bought_goods (order_id, user_id, item_id, course_id, since, quantity, returned)"
         " values (gen_random_uuid(), " +
-        s.quoted(anna.user_id) + ", " + s.quoted(show.ticket_type_id) +
+        school.quoted(anna.user_id) + ", " + school.quoted(show.ticket_type_id) +
         ", 5, now(), 1, 0);"
         "alter table tickets.tickets add constraint fails check (false)");
-    CHECK(s.gateway.get(anna, "/tickets").text.find("Payment received for “Open evening”.") !=
+    CHECK(school.gateway.get(anna, "/tickets").text.find("Payment received for “Open evening”.") !=
           std::string::npos);
-    s.sql("alter table tickets.tickets drop constraint fails");
-    const auto page = s.gateway.get(anna, "/tickets").text;
+    school.sql("alter table tickets.tickets drop constraint fails");
+    const auto page = school.gateway.get(anna, "/tickets").text;
     CHECK(page.find("Payment received for") == std::string::npos);
     CHECK(page.find("ticket-qr") != std::string::npos);
 
     const testkit::openapi described("services/box-office/openapi.yaml");
     const auto response_to = [&](const std::string& method, const std::string& path) {
-        const auto out = nlohmann::json::parse(s.gateway.call(anna, method, path).text);
+        const auto out = nlohmann::json::parse(school.gateway.call(anna, method, path).text);
         CHECK(described.validate_response(method, path, 200, out) == "");
         return out;
     };
     CHECK(response_to("GET", "/v1/me/tickets")["tickets"][0]["address"].get<std::string>().starts_with(
         "HTTPS://SCHOOL.EXAMPLE.ORG/T/"));
     const auto calendar = response_to("POST", "/v1/me/ticket-calendar")["address"].get<std::string>().substr(
-        s.ctx.site_url.size());
-    CHECK(s.gateway.get(s.anonymous_visitor(), calendar).text.find("SUMMARY:Open evening") !=
+        school.ctx.site_url.size());
+    CHECK(school.gateway.get(school.anonymous_visitor(), calendar).text.find("SUMMARY:Open evening") !=
           std::string::npos);
 
-    s.sql("update tickets.tickets set issue = 2, holder_id = " + s.quoted(s.clara.user_id));
+    school.sql("update tickets.tickets set issue = 2, holder_id = " + school.quoted(school.clara.user_id));
     CHECK(response_to("GET", "/v1/me/tickets")["tickets"][0]["address"].is_null());
-    CHECK(s.gateway.get(s.anonymous_visitor(), calendar).text.find("VEVENT") == std::string::npos);
-    CHECK(s.gateway.call(anna, "DELETE", "/v1/me/ticket-calendar").status == 204);
-    CHECK(s.gateway.get(s.anonymous_visitor(), calendar).status == 404);
+    CHECK(school.gateway.get(school.anonymous_visitor(), calendar).text.find("VEVENT") == std::string::npos);
+    CHECK(school.gateway.call(anna, "DELETE", "/v1/me/ticket-calendar").status == 204);
+    CHECK(school.gateway.get(school.anonymous_visitor(), calendar).status == 404);
 }
 
 } // namespace coursegate::box_office::tests

@@ -35,11 +35,11 @@ http::client_settings cli_client_settings()
 
 // The client's detail is "GET host:port: reason". The reason is enough: URLs tell an operator nothing, and Telegram's
 // holds the bot's token.
-std::string connection_error_message(const base::error& why)
+std::string connection_error_message(const base::error& failure)
 {
-    const auto colon = why.detail.find(": ");
-    return "no response from the server (" + why.detail.substr(colon == std::string::npos ? 0 : colon + 2) +
-           ")";
+    const auto colon = failure.detail.find(": ");
+    return "no response from the server (" +
+           failure.detail.substr(colon == std::string::npos ? 0 : colon + 2) + ")";
 }
 
 std::string http_error_message(int status, const std::string& body)
@@ -91,10 +91,10 @@ struct json_api::impl
 };
 
 json_api::json_api(std::string base_url, base::secret token, std::string actor, std::chrono::seconds timeout,
-    http::destination to)
+    http::destination destination)
     : impl_(std::make_unique<impl>(std::move(base_url), std::move(token), std::move(actor), timeout))
 {
-    impl_->destination = to;
+    impl_->destination = destination;
 }
 
 json_api json_api::telegram(const std::string& url)
@@ -108,13 +108,13 @@ json_api::~json_api() = default;
 std::string json_api::impl::send_request(
     const std::string& method, const std::string& path, const nlohmann::json* body)
 {
-    auto asked = build_request(method, path);
+    auto request = build_request(method, path);
     if (body != nullptr) {
-        asked.headers.set("Content-Type", "application/json");
-        asked.body = body->dump();
+        request.headers.set("Content-Type", "application/json");
+        request.body = body->dump();
     }
     std::optional<base::result<http::client_response>> reply;
-    const auto work = [&]() -> async::task<void> { reply.emplace(co_await client.send(std::move(asked))); };
+    const auto work = [&]() -> async::task<void> { reply.emplace(co_await client.send(std::move(request))); };
     run_blocking(loop, work());
     if (!reply->has_value())
         throw call_failed(
@@ -161,9 +161,9 @@ void json_api::follow_stream(const std::string& path, std::chrono::milliseconds 
     const auto ends_at = std::chrono::steady_clock::now() + max_wait;
     http::sse_parser parser;
     std::string unfinished; // an incomplete block; after a reconnect it comes again whole
-    bool goes_on = true;
+    bool should_continue = true;
     int failures = 0;
-    while (goes_on && std::chrono::steady_clock::now() < ends_at) {
+    while (should_continue && std::chrono::steady_clock::now() < ends_at) {
         unfinished.clear();
         auto request = impl_->build_request("GET", path);
         request.headers.set("Accept", "text/event-stream");
@@ -178,10 +178,10 @@ void json_api::follow_stream(const std::string& path, std::chrono::milliseconds 
             failures = 0;
             unfinished += chunk;
             if (const auto end = unfinished.rfind("\n\n"); end != std::string::npos) {
-                goes_on = parser.parse_chunk(unfinished.substr(0, end + 2), on_event);
+                should_continue = parser.parse_chunk(unfinished.substr(0, end + 2), on_event);
                 unfinished.erase(0, end + 2);
             }
-            return goes_on && std::chrono::steady_clock::now() < ends_at;
+            return should_continue && std::chrono::steady_clock::now() < ends_at;
         };
         const auto work = [&]() -> async::task<void> {
             status.emplace(co_await impl_->client.stream(std::move(request), on_chunk));
@@ -194,7 +194,7 @@ void json_api::follow_stream(const std::string& path, std::chrono::milliseconds 
             throw call_failed(status->has_value() ? http_error_message(**status, "")
                                                   : connection_error_message(status->error()),
                 status->has_value() ? **status : 0);
-        if (goes_on && std::chrono::steady_clock::now() < ends_at)
+        if (should_continue && std::chrono::steady_clock::now() < ends_at)
             // The gateway restarts: try again soon.
             std::this_thread::sleep_for(std::chrono::milliseconds(300));
     }

@@ -28,7 +28,7 @@ public:
     // `actor`: the user id to act for, for calls that need a person.
     json_api(std::string base_url, base::secret token, std::string actor = {},
         std::chrono::seconds timeout = std::chrono::seconds(30),
-        http::destination to = http::destination::internal);
+        http::destination destination = http::destination::internal);
     ~json_api();
 
     // Telegram's Bot API, through its proxy if there is one. `url` is TELEGRAM_API_URL, and may be empty.

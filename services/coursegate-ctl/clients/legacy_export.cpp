@@ -91,12 +91,12 @@ void resolve_shared_stepik_ids(legacy_export& out)
         const auto [holder, is_first] = holders.emplace(person.stepik_user_id, &person);
         if (is_first)
             continue;
-        auto* loser =
+        auto* superseded =
             person.access.outlasts(holder->second->access) ? std::exchange(holder->second, &person) : &person;
         out.skipped.push_back(
             fmt::format("{}: Stepik ID {} also belongs to {}, whose access lasts at least as long",
-                loser->row, holder->first, holder->second->row));
-        loser->stepik_user_id.clear();
+                superseded->row, holder->first, holder->second->row));
+        superseded->stepik_user_id.clear();
     }
 }
 
@@ -137,8 +137,8 @@ std::map<std::string, std::string> valid_codes_by_user(
             latest[user] = std::max(latest[user], {ends.empty() ? "9999" : ends, code});
     }
     std::map<std::string, std::string> codes;
-    for (const auto& [user, one] : latest)
-        codes[user] = one.second;
+    for (const auto& [user, entry] : latest)
+        codes[user] = entry.second;
     return codes;
 }
 
@@ -182,10 +182,10 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
         if (const auto other = codes.find(id); person.code.empty() && other != codes.end())
             person.code = other->second;
         person.access = legacy_access_of(passwords[id], !read_flag(row, person.row, "video_access"), today);
-        const auto there = at_telegram.find(field_text(row, "telegram_id"));
-        if (there != at_telegram.end()) {
-            person.phone = normalize_phone(field_text(*there->second, "phone"), person.row, out);
-            at_telegram.erase(there);
+        const auto telegram_row = at_telegram.find(field_text(row, "telegram_id"));
+        if (telegram_row != at_telegram.end()) {
+            person.phone = normalize_phone(field_text(*telegram_row->second, "phone"), person.row, out);
+            at_telegram.erase(telegram_row);
         }
         if (const auto role = field_text(row, "role"); !role.empty() && role != "0")
             out.skipped.push_back(
@@ -211,15 +211,15 @@ void read_people(std::map<std::string, legacy_rows>& tables, const std::string& 
 }
 
 void add_video(
-    legacy_export& out, const std::string& lesson, const std::string& code, const std::string& where)
+    legacy_export& out, const std::string& lesson, const std::string& code, const std::string& location)
 {
     legacy_video video;
     const auto [end, problem] =
         std::from_chars(lesson.data(), lesson.data() + lesson.size(), video.lesson_id);
     if (code.empty() || code == "None" || code == "null")
-        return out.skipped.push_back(where + ": has no video");
+        return out.skipped.push_back(location + ": has no video");
     if (problem != std::errc() || end != lesson.data() + lesson.size())
-        return out.skipped.push_back(where + ": has no lesson ID");
+        return out.skipped.push_back(location + ": has no lesson ID");
     for (const auto& other : out.videos) {
         if (other.lesson_id == video.lesson_id && other.code == code)
             return; // both the table and the menu have it
@@ -230,18 +230,18 @@ void add_video(
     out.videos.push_back(std::move(video));
 }
 
-// Skips the Python or JSON string literal that begins at `at`, and returns the position after its closing
+// Skips the Python or JSON string literal that begins at `position`, and returns the position after its closing
 // quote. Its content goes to `out`.
-std::size_t skip_string_literal(std::string_view from, std::size_t at, std::string& out)
+std::size_t skip_string_literal(std::string_view from, std::size_t position, std::string& out)
 {
-    const auto one = from.substr(at, 1);
-    const auto three = from.substr(at, 3);
-    const auto quote = three == std::string(3, one.front()) ? three : one;
-    const auto begin = at + quote.size();
-    for (at = begin; at < from.size() && from.substr(at, quote.size()) != quote; ++at)
-        at += from[at] == '\\' ? 1 : 0;
-    out = from.substr(begin, std::min(at, from.size()) - begin);
-    return at + quote.size();
+    const auto single_quote = from.substr(position, 1);
+    const auto triple_quote = from.substr(position, 3);
+    const auto quote = triple_quote == std::string(3, single_quote.front()) ? triple_quote : single_quote;
+    const auto begin = position + quote.size();
+    for (position = begin; position < from.size() && from.substr(position, quote.size()) != quote; ++position)
+        position += from[position] == '\\' ? 1 : 0;
+    out = from.substr(begin, std::min(position, from.size()) - begin);
+    return position + quote.size();
 }
 
 // One {…}, […] or (…) of the menu.
@@ -257,18 +257,18 @@ void parse_menu_lessons(std::string_view menu, legacy_export& out)
     constexpr std::string_view ends_word = " \t\r\n,:#'\"{}[]()";
     std::vector<menu_node> open(1);
     std::string word; // the last word read
-    for (std::size_t at = 0; at < menu.size();) {
-        const char c = menu[at];
+    for (std::size_t position = 0; position < menu.size();) {
+        const char c = menu[position];
         if (c == '"' || c == '\'' || ends_word.find(c) == ends_word.npos) {
-            const auto end = std::min(menu.find_first_of(ends_word, at), menu.size());
-            word = menu.substr(at, end - at);
-            at = end == at ? skip_string_literal(menu, at, word) : end;
+            const auto end = std::min(menu.find_first_of(ends_word, position), menu.size());
+            word = menu.substr(position, end - position);
+            position = end == position ? skip_string_literal(menu, position, word) : end;
             if (auto& name = open.back().name; !name.empty())
                 open.back().members[name] = word;
             continue;
         }
         if (c == '#')
-            at = std::min(menu.find('\n', at), menu.size() - 1);
+            position = std::min(menu.find('\n', position), menu.size() - 1);
         else if (c == ':')
             open.back().name = word;
         else if (c == ',')
@@ -284,7 +284,7 @@ void parse_menu_lessons(std::string_view menu, legacy_export& out)
             }
             open.pop_back();
         }
-        ++at;
+        ++position;
     }
 }
 
@@ -298,22 +298,22 @@ legacy_export parse_legacy_export(const std::string& dump, const std::string& me
     if (!all.is_object() || !all.contains("users") || !all["users"].is_array())
         throw std::runtime_error("not a dump of the legacy system: table 'users' is missing");
     for (const auto& [name, list] : all.items()) {
-        const auto taken = imported_fields.find(name);
-        std::set<std::string> others;
+        const auto imported = imported_fields.find(name);
+        std::set<std::string> ignored_fields;
         for (const auto& row : list)
-            if (taken != imported_fields.end() && row.is_object()) {
+            if (imported != imported_fields.end() && row.is_object()) {
                 tables[name].push_back(row);
                 for (const auto& [field, value] : row.items())
-                    if (!value.is_null() && !taken->second.contains(field))
-                        others.insert(field);
+                    if (!value.is_null() && !imported->second.contains(field))
+                        ignored_fields.insert(field);
             }
         if (name == "stepik_modules")
             out.skipped.push_back(
                 fmt::format("stepik_modules: all {}, synced from Stepik instead", list.size()));
-        else if (taken == imported_fields.end() && name != "menu_tree")
+        else if (imported == imported_fields.end() && name != "menu_tree")
             out.skipped.push_back(fmt::format("{}: all {}, no equivalent in Coursegate", name, list.size()));
-        else if (!others.empty())
-            out.skipped.push_back(fmt::format("{}: the fields {}", name, fmt::join(others, ", ")));
+        else if (!ignored_fields.empty())
+            out.skipped.push_back(fmt::format("{}: the fields {}", name, fmt::join(ignored_fields, ", ")));
     }
     read_people(tables, today, out);
     for (const auto& row : tables["stepik_lessons"])

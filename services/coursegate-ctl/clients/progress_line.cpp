@@ -17,18 +17,18 @@ progress::~progress()
         fmt::print(stderr, "\r\033[K");
 }
 
-void progress::show(const std::string& what, std::int64_t done, std::int64_t all)
+void progress::show(const std::string& label, std::int64_t completed, std::int64_t all)
 {
     constexpr std::int64_t width = 30;
     if (!is_terminal_)
         return;
     if (all <= 0) {
-        fmt::print(stderr, "\r\033[K{} …", what);
+        fmt::print(stderr, "\r\033[K{} …", label);
     }
     else {
-        const auto part = std::clamp<std::int64_t>(done * width / all, 0, width);
+        const auto part = std::clamp<std::int64_t>(completed * width / all, 0, width);
         fmt::print(
-            stderr, "\r\033[K[{:=<{}}{:<{}}] {} of {} {}", "", part, "", width - part, done, all, what);
+            stderr, "\r\033[K[{:=<{}}{:<{}}] {} of {} {}", "", part, "", width - part, completed, all, label);
     }
     std::fflush(stderr);
 }

@@ -14,7 +14,7 @@ public:
     progress(const progress&) = delete;
 
     // `all` is the total; 0 if it is unknown.
-    void show(const std::string& what, std::int64_t done, std::int64_t all);
+    void show(const std::string& label, std::int64_t completed, std::int64_t all);
 
 private:
     bool is_terminal_;

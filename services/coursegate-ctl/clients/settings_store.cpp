@@ -76,18 +76,18 @@ namespace {
 
 void write_atomically(const std::string& path, const std::string& text, mode_t readers)
 {
-    const auto fresh = path + ".new";
+    const auto temporary_path = path + ".new";
     std::filesystem::create_directories(std::filesystem::path(path).parent_path());
-    const int file = ::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    const int file = ::open(temporary_path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
     const bool is_written = file >= 0 && ::fchmod(file, readers) == 0 &&
                             ::write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
                             ::fsync(file) == 0;
-    const int why = errno;
+    const int error_number = errno;
     if (file >= 0)
         ::close(file);
-    if (!is_written || std::rename(fresh.c_str(), path.c_str()) != 0)
+    if (!is_written || std::rename(temporary_path.c_str(), path.c_str()) != 0)
         throw std::runtime_error(
-            fmt::format("could not write {}: {}", path, std::strerror(is_written ? errno : why)));
+            fmt::format("could not write {}: {}", path, std::strerror(is_written ? errno : error_number)));
 }
 
 } // namespace

@@ -125,8 +125,8 @@ nlohmann::json parse_field_value(const std::string& field, const std::string& te
     return value.is_number_integer() || value.is_boolean() ? value : nlohmann::json(text);
 }
 
-// Replaces each {name} in `text` with its value from `all`, and removes that name from `left`.
-std::string fill_placeholders(std::string text, const field_values& all, field_values& left)
+// Replaces each {name} in `text` with its value from `all`, and removes that name from `unused_fields`.
+std::string fill_placeholders(std::string text, const field_values& all, field_values& unused_fields)
 {
     for (auto at = text.find('{'); at != text.npos; at = text.find('{', at)) {
         const auto end = text.find('}', at);
@@ -135,7 +135,7 @@ std::string fill_placeholders(std::string text, const field_values& all, field_v
         const auto value = found == all.end() ? std::string() : found->second;
         text.replace(at, end - at + 1, value);
         at += value.size();
-        left.erase(name);
+        unused_fields.erase(name);
     }
     return text;
 }
@@ -143,21 +143,21 @@ std::string fill_placeholders(std::string text, const field_values& all, field_v
 api_request build_request(const api_command& command, const field_values& all)
 {
     api_request out;
-    auto left = all;
+    auto unused_fields = all;
     field_values encoded;
     for (const auto& [name, text] : all)
         encoded[name] = base::percent_encode(text);
     std::istringstream parts(command.request);
     std::string part;
     parts >> out.method >> part;
-    out.target = fill_placeholders(part, encoded, left);
+    out.target = fill_placeholders(part, encoded, unused_fields);
     while (parts >> part) {
         const auto equals = part.find('=');
         const auto name = part.substr(0, equals);
-        if (const auto value = fill_placeholders(part.substr(equals + 1), all, left); !value.empty())
+        if (const auto value = fill_placeholders(part.substr(equals + 1), all, unused_fields); !value.empty())
             out.body[name] = parse_field_value(name, value);
     }
-    for (const auto& [name, text] : left)
+    for (const auto& [name, text] : unused_fields)
         if (out.method == "GET")
             out.target +=
                 (out.target.find('?') == std::string::npos ? "?" : "&") + name + "=" + encoded[name];
@@ -175,8 +175,8 @@ std::string format_cell(const nlohmann::json& value)
     if (!value.is_array())
         return value.dump();
     std::string out;
-    for (const auto& one : value)
-        out += (out.empty() ? "" : " ") + format_cell(one);
+    for (const auto& element : value)
+        out += (out.empty() ? "" : " ") + format_cell(element);
     return out;
 }
 
@@ -190,8 +190,8 @@ std::string to_json_pointer(std::string dotted)
 void collect_rows(const nlohmann::json& from, const std::string& path, std::vector<nlohmann::json>& out)
 {
     if (from.is_array())
-        for (const auto& one : from)
-            collect_rows(one, path, out);
+        for (const auto& element : from)
+            collect_rows(element, path, out);
     else if (path.empty())
         out.push_back(from);
     else if (const auto dot = std::min(path.find('.'), path.size()); from.contains(path.substr(0, dot)))
@@ -213,14 +213,14 @@ void print_rows(const nlohmann::json& response, const std::string& rows)
     std::vector<std::string> lines(found.size());
     std::istringstream names(rows.substr(colon + 1));
     for (std::string name; names >> name;) {
-        const nlohmann::json::json_pointer at(to_json_pointer(name));
+        const nlohmann::json::json_pointer pointer(to_json_pointer(name));
         std::size_t width = 0;
         for (const auto& line : lines)
             width = std::max(width, character_count(line));
         for (std::size_t i = 0; i < found.size(); ++i) {
             if (width > 0)
                 lines[i] += std::string(width + 2 - character_count(lines[i]), ' ');
-            lines[i] += found[i].contains(at) ? format_cell(found[i][at]) : "–";
+            lines[i] += found[i].contains(pointer) ? format_cell(found[i][pointer]) : "–";
         }
     }
     for (const auto& line : lines)
@@ -234,9 +234,9 @@ void print_all_fields(const nlohmann::json& response)
     const auto flat = response.flatten(); // named: a temporary would die before the first iteration
     for (const auto& [name, value] : flat.items())
         if (const auto text = format_cell(value); text != "–") {
-            auto shown = name.substr(std::min<std::size_t>(1, name.size()));
-            std::replace(shown.begin(), shown.end(), '/', '.');
-            fmt::print("{:<20} {}\n", shown, text);
+            auto label = name.substr(std::min<std::size_t>(1, name.size()));
+            std::replace(label.begin(), label.end(), '/', '.');
+            fmt::print("{:<20} {}\n", label, text);
         }
     if (response.empty())
         fmt::print("done\n");
@@ -264,9 +264,9 @@ nlohmann::json poll_until_done(json_api& api, const std::string& path)
         auto now = api.get(path);
         const auto state = now.value("state", "");
         const auto detail = now.value("detail", nlohmann::json());
-        const bool is_put_off =
+        const bool is_deferred =
             detail.is_string() && detail != ""; // the daemon has seen the request, and it waits for something
-        if (!is_in_progress(now) || is_put_off || std::chrono::steady_clock::now() > ends_at)
+        if (!is_in_progress(now) || is_deferred || std::chrono::steady_clock::now() > ends_at)
             return now;
         line.show(now.contains("pages_done") ? "pages" : state, now.value("pages_done", std::int64_t{0}),
             now.value("pages_expected", std::int64_t{0}));
@@ -295,14 +295,14 @@ int run_api_command(
 {
     const auto syntax = parse_usage(command.usage);
     const bool changes = !command.request.starts_with("GET ");
-    std::vector<std::string> valued, switches{"--json"};
+    std::vector<std::string> value_options, switches{"--json"};
     for (const auto& w : syntax.args)
         if (!w.flag.empty())
-            (w.is_switch ? switches : valued).push_back(w.flag);
+            (w.is_switch ? switches : value_options).push_back(w.flag);
     const bool is_final = std::find(switches.begin(), switches.end(), "--yes") != switches.end();
     if (changes)
         switches.emplace_back("--dry-run");
-    const arguments args{argv, valued, switches};
+    const arguments args{argv, value_options, switches};
     auto all = parse_arguments(syntax, args);
     all.erase("yes");
     const auto url = env.url("GATEWAY_URL", "URL of the gateway API");
@@ -314,9 +314,9 @@ int run_api_command(
             all[person] = resolve_user(api, all[person], changes ? match_mode::exact : match_mode::partial);
 
     auto request = build_request(command, all);
-    const bool is_dry = args.has("--dry-run") || (is_final && !args.has("--yes"));
+    const bool is_dry_run = args.has("--dry-run") || (is_final && !args.has("--yes"));
     if (changes)
-        request.body["dry_run"] = is_dry;
+        request.body["dry_run"] = is_dry_run;
     auto response = call_route(api, request.method, request.target, changes ? &request.body : nullptr);
     if (response.contains("poll_path"))
         response = poll_until_done(api, response["poll_path"].get<std::string>());
@@ -333,7 +333,7 @@ int run_api_command(
         print_rows(response, command.rows);
     else
         print_all_fields(response);
-    if (changes && is_dry)
+    if (changes && is_dry_run)
         fmt::print(stderr, "nothing was changed{}\n", is_final ? "; run again with --yes to apply" : "");
     return request_state_of(response) == courses::request_state::refused ||
                    response.value("outcome", nlohmann::json()) == "failed"
@@ -355,26 +355,28 @@ std::vector<command> api_commands()
     return out;
 }
 
-std::string resolve_user(json_api& api, const std::string& who, match_mode how)
+std::string resolve_user(json_api& api, const std::string& user, match_mode mode)
 {
-    if (base::parse_uuid(who).has_value())
-        return who;
-    const auto find = [&](const char* where) { return api.get(where + base::percent_encode(who))["users"]; };
-    const bool is_number = !who.empty() && who.find_first_not_of("0123456789") == who.npos;
-    const bool is_whole = is_number || who.find('@') != who.npos;
+    if (base::parse_uuid(user).has_value())
+        return user;
+    const auto find = [&](const char* path_prefix) {
+        return api.get(path_prefix + base::percent_encode(user))["users"];
+    };
+    const bool is_number = !user.empty() && user.find_first_not_of("0123456789") == user.npos;
+    const bool is_exact = is_number || user.find('@') != user.npos;
     const auto found = find(is_number  ? "/v1/users?stepik_user_id="
-                            : is_whole ? "/v1/users?email="
+                            : is_exact ? "/v1/users?email="
                                        : "/v1/users?limit=5&q=");
-    if (found.size() == 1 && (is_whole || how == match_mode::partial))
+    if (found.size() == 1 && (is_exact || mode == match_mode::partial))
         return found[0]["id"].get<std::string>();
-    std::string like;
-    for (const auto& one : found)
-        like += fmt::format("\n  {}  {} {}", one["id"].get<std::string>(), one["email"].get<std::string>(),
-            one["first_name"].get<std::string>());
-    throw call_failed(found.empty() ? fmt::format("no user matches '{}'", who)
+    std::string candidates;
+    for (const auto& candidate : found)
+        candidates += fmt::format("\n  {}  {} {}", candidate["id"].get<std::string>(),
+            candidate["email"].get<std::string>(), candidate["first_name"].get<std::string>());
+    throw call_failed(found.empty() ? fmt::format("no user matches '{}'", user)
                       : found.size() == 1
-                          ? fmt::format("specify the full email address or ID of the user:{}", like)
-                          : fmt::format("'{}' matches several users:{}", who, like),
+                          ? fmt::format("specify the full email address or ID of the user:{}", candidates)
+                          : fmt::format("'{}' matches several users:{}", user, candidates),
         404);
 }
 

@@ -35,8 +35,8 @@ enum class match_mode
     exact,   // by an id, an email or a Stepik ID: a change must not hit the wrong person
     partial, // also by a part of a name, if only one person matches
 };
-// The user id of the person that `who` names. Throws call_failed, listing the candidates.
-std::string resolve_user(json_api& api, const std::string& who, match_mode how);
+// The user id of the person that `user` names. Throws call_failed, listing the candidates.
+std::string resolve_user(json_api& api, const std::string& user, match_mode mode);
 
 // What a dry run would have changed, a line each.
 void print_changes(const nlohmann::json& response);

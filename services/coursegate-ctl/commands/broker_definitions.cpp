@@ -66,8 +66,9 @@ nlohmann::json broker_definitions(const std::string& prefix, const login& admin,
     auto users = nlohmann::json::array();
     auto permissions = nlohmann::json::array();
     auto topics = nlohmann::json::array();
-    const auto add_user = [&](const login& who, const std::string& tags) {
-        users.push_back({{"name", who.user}, {"password", who.password.expose()}, {"tags", tags}});
+    const auto add_user = [&](const login& credentials, const std::string& tags) {
+        users.push_back(
+            {{"name", credentials.user}, {"password", credentials.password.expose()}, {"tags", tags}});
     };
     add_user(admin, "administrator");
     permissions.push_back(

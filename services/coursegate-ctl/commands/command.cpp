@@ -11,7 +11,7 @@
 namespace coursegate::ctl {
 
 arguments::arguments(
-    std::vector<std::string> argv, std::vector<std::string> valued, std::vector<std::string> switches)
+    std::vector<std::string> argv, std::vector<std::string> value_options, std::vector<std::string> switches)
 {
     for (std::size_t i = 0; i < argv.size(); ++i) {
         const auto& word = argv[i];
@@ -21,7 +21,7 @@ arguments::arguments(
         else if (std::find(switches.begin(), switches.end(), word) != switches.end()) {
             flags_.emplace_back(word, "");
         }
-        else if (std::find(valued.begin(), valued.end(), word) != valued.end()) {
+        else if (std::find(value_options.begin(), value_options.end(), word) != value_options.end()) {
             if (i + 1 == argv.size())
                 throw usage_error(fmt::format("{} requires a value", word));
             flags_.emplace_back(word, argv[++i]);

@@ -23,8 +23,8 @@ public:
 class arguments
 {
 public:
-    arguments(
-        std::vector<std::string> argv, std::vector<std::string> valued, std::vector<std::string> switches);
+    arguments(std::vector<std::string> argv, std::vector<std::string> value_options,
+        std::vector<std::string> switches);
 
     const std::vector<std::string>& positional() const { return positional_; }
     std::string value(const std::string& flag, const std::string& fallback = {}) const;

@@ -76,26 +76,26 @@ void require_working_logins(const setting_values& all)
 
 bool is_one_container()
 {
-    auto given = environment_settings();
-    return !given["TOKEN_SECRET"].empty() || !given["TOKEN_SECRET_FILE"].empty();
+    auto environment = environment_settings();
+    return !environment["TOKEN_SECRET"].empty() || !environment["TOKEN_SECRET_FILE"].empty();
 }
 
 void export_container_settings()
 {
-    auto given = environment_settings();
-    auto files = environment_of(given);
+    auto environment = environment_settings();
+    auto files = environment_of(environment);
     // Other settings are derived from these secrets, or compared with them.
     for (const std::string name :
         {"DATABASE_URL", "AMQP_URL", "SECRET_KEY", "TOKEN_SECRET", "ADMIN_API_TOKEN"})
     {
-        given[name] = files.secret(name, "secret of the container", false).expose();
-        given.erase(name + "_FILE");
+        environment[name] = files.secret(name, "secret of the container", false).expose();
+        environment.erase(name + "_FILE");
         ::unsetenv((name + "_FILE").c_str());
     }
     files.throw_if_errors();
     const slices::scoped_modules restored{slices::enabled_modules()}; // each command chooses its own
-    enable_configured_modules(given);
-    for (const auto& [name, value] : derive_container_settings(given, saved_settings_by_daemon()))
+    enable_configured_modules(environment);
+    for (const auto& [name, value] : derive_container_settings(environment, saved_settings_by_daemon()))
         ::setenv(name.c_str(), value.c_str(), 1);
 }
 

@@ -26,13 +26,13 @@ namespace coursegate::ctl {
 std::string resolve_queue_name(const std::string& word)
 {
     const auto name = word.ends_with(".dead") ? word.substr(0, word.size() - 5) : word;
-    std::string known;
+    std::string queue_names;
     for (const auto& queue : slices::full_topology().queues) {
         if (name == queue.name || name.ends_with("." + queue.name))
             return queue.name;
-        known += "\n  " + queue.name;
+        queue_names += "\n  " + queue.name;
     }
-    throw usage_error(fmt::format("unknown queue '{}'; available queues:{}", word, known));
+    throw usage_error(fmt::format("unknown queue '{}'; available queues:{}", word, queue_names));
 }
 
 namespace {
@@ -87,10 +87,10 @@ std::string queue_api_path(const std::string& queue)
 }
 
 nlohmann::json fetch_dead_letters(
-    json_api& api, const std::string& queue, const nlohmann::json& which, std::int64_t limit)
+    json_api& api, const std::string& queue, const nlohmann::json& filter, std::int64_t limit)
 {
     auto path = fmt::format("{}?limit={}", queue_api_path(queue), limit);
-    for (const auto& [name, value] : which.items())
+    for (const auto& [name, value] : filter.items())
         path += "&" + name + "=" +
                 base::percent_encode(value.is_string() ? value.get<std::string>() : value.dump());
     return api.get(path);
@@ -110,7 +110,7 @@ void warn_if_truncated(const std::string& queue, const nlohmann::json& found)
         fmt::print("{} has more messages that were not scanned; they appear once these are removed\n", queue);
 }
 
-int list_queues(json_api& api, const std::string& queue, const nlohmann::json& which, bool as_json)
+int list_queues(json_api& api, const std::string& queue, const nlohmann::json& filter, bool as_json)
 {
     std::vector<std::string> queues;
     if (!queue.empty()) {
@@ -124,7 +124,7 @@ int list_queues(json_api& api, const std::string& queue, const nlohmann::json& w
     std::size_t total = 0;
     auto all = nlohmann::json::object();
     for (const auto& name : queues) {
-        auto found = fetch_dead_letters(api, name, which, 1);
+        auto found = fetch_dead_letters(api, name, filter, 1);
         found.erase("messages");
         total += read_count_field(found, "found");
         if (read_count_field(found, "found") > 0 && !as_json) {
@@ -166,9 +166,9 @@ nlohmann::json wait_for_redrive(json_api& api, const std::string& path)
     for (;;) {
         const auto now = api.get(path + "?limit=1"); // the whole list may be long
         const auto open = static_cast<std::int64_t>(read_count_field(now, "in_queue"));
-        const auto over =
+        const auto finished =
             static_cast<std::int64_t>(read_count_field(now, "done") + read_count_field(now, "failed_again"));
-        line.show("messages", over, over + open);
+        line.show("messages", finished, finished + open);
         if (open == 0 || std::chrono::steady_clock::now() > until)
             return api.get(path);
         std::this_thread::sleep_for(std::chrono::seconds(1));
@@ -200,41 +200,41 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
         {"--id", "--cause", "--student", "--course", "--from", "--to", "--limit", "--reason"},
         {"--yes", "--dry-run", "--json"}};
     const auto& pos = args.positional();
-    const auto what = pos.empty() ? std::string() : pos[0];
-    const bool changes = what == "redrive" || what == "drop";
-    if ((what != "list" && what != "show" && !changes) || pos.size() > 2 ||
-        (what != "list" && pos.size() != 2))
+    const auto subcommand = pos.empty() ? std::string() : pos[0];
+    const bool changes = subcommand == "redrive" || subcommand == "drop";
+    if ((subcommand != "list" && subcommand != "show" && !changes) || pos.size() > 2 ||
+        (subcommand != "list" && pos.size() != 2))
         throw usage_error("expected list, show QUEUE, redrive QUEUE or drop QUEUE");
-    const bool really = changes && args.has("--yes") && !args.has("--dry-run");
-    if (really && args.value("--reason").empty())
+    const bool is_confirmed = changes && args.has("--yes") && !args.has("--dry-run");
+    if (is_confirmed && args.value("--reason").empty())
         throw usage_error("--reason is required for the audit log");
     const auto queue = pos.size() == 2 ? resolve_queue_name(pos[1]) : std::string();
-    auto which = filter_from_options(args);
+    auto filter = filter_from_options(args);
     const auto limit = args.number("--limit", 20, 1);
     const auto gateway = env.url("GATEWAY_URL", "URL of the gateway API");
     const auto token = env.secret("GATEWAY_TOKEN", "token for the gateway API");
     env.throw_if_errors();
     json_api api{gateway, token};
-    if (what == "list")
-        return list_queues(api, queue, which, args.has("--json"));
+    if (subcommand == "list")
+        return list_queues(api, queue, filter, args.has("--json"));
 
-    if (!really) {
+    if (!is_confirmed) {
         if (changes) { // a token that may list messages may not always change them
-            auto trial = which;
+            auto trial = filter;
             trial.update({{"reason", args.value("--reason", "dry run")}, {"dry_run", true}});
             api.post(queue_api_path(queue), trial);
         }
-        const auto found = fetch_dead_letters(api, queue, which, limit);
+        const auto found = fetch_dead_letters(api, queue, filter, limit);
         if (args.has("--json")) {
             fmt::print("{}\n", found.dump(2));
             return 0;
         }
-        if (what == "show")
+        if (subcommand == "show")
             return print_messages(found);
-        if (what == "redrive") {
-            const auto done = read_count_field(found, "already_processed");
+        if (subcommand == "redrive") {
+            const auto already_processed = read_count_field(found, "already_processed");
             fmt::print("{} would be requeued to {}; skipped as already processed: {}\n",
-                read_count_field(found, "found") - done, queue, done);
+                read_count_field(found, "found") - already_processed, queue, already_processed);
         }
         else
             fmt::print("{} in {} would be permanently deleted\n", read_count_field(found, "found"), queue);
@@ -243,22 +243,22 @@ int run_dead_letters(runtime::environment& env, const std::vector<std::string>& 
         fmt::print("nothing was changed; run again with --yes --reason TEXT to apply\n");
         return 0;
     }
-    which["reason"] = args.value("--reason");
-    if (what == "drop")
-        which["discard"] = true;
-    auto result = api.post(queue_api_path(queue), which);
-    const auto asked = result;
-    if (what == "redrive")
+    filter["reason"] = args.value("--reason");
+    if (subcommand == "drop")
+        filter["discard"] = true;
+    auto result = api.post(queue_api_path(queue), filter);
+    const auto first_response = result;
+    if (subcommand == "redrive")
         result = wait_for_redrive(api, result.at("poll_path").get<std::string>());
     if (args.has("--json"))
         fmt::print("{}\n", result.dump(2));
-    else if (what == "drop")
+    else if (subcommand == "drop")
         fmt::print("{} dropped\n", read_count_field(result, "discarded"));
     else
         print_redrive_result(result, limit);
     if (!args.has("--json"))
-        warn_if_truncated(queue, asked);
-    return what == "redrive" && read_count_field(result, "failed_again") > 0 ? 1 : 0;
+        warn_if_truncated(queue, first_response);
+    return subcommand == "redrive" && read_count_field(result, "failed_again") > 0 ? 1 : 0;
 }
 
 } // namespace coursegate::ctl

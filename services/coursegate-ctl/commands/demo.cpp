@@ -27,7 +27,7 @@ namespace coursegate::ctl {
 namespace {
 
 constexpr std::int64_t sample_course = 247644;
-constexpr std::int64_t authors_first_course = 300001;
+constexpr std::int64_t author_course_id = 300001;
 constexpr const char* sample_template = "01900000-0000-7000-8000-000000247644";
 constexpr std::int64_t first_guest = 900'000'201;
 constexpr std::int64_t telegram_offset = 6'000'000'000; // the sandbox's
@@ -42,7 +42,7 @@ struct student
 
 // Polls until `check` gives something; throws call_failed with the message otherwise.
 template <class F>
-auto wait_for(const std::string& what, F check)
+auto wait_for(const std::string& description, F check)
 {
     const auto ends_at = std::chrono::steady_clock::now() + demo_timeout;
     std::string last = "no result yet";
@@ -55,14 +55,15 @@ auto wait_for(const std::string& what, F check)
             last = error.what();
         }
         if (std::chrono::steady_clock::now() > ends_at)
-            throw call_failed(
-                fmt::format("{} timed out after {} s; last status: {}", what, demo_timeout.count(), last), 0);
+            throw call_failed(fmt::format("{} timed out after {} s; last status: {}", description,
+                                  demo_timeout.count(), last),
+                0);
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
 }
 
 // Lessons of the course in order, as the gateway knows them once stepik-sync has read the structure.
-std::vector<std::int64_t> wait_for_structure(json_api& gateway, display_names& known)
+std::vector<std::int64_t> wait_for_structure(json_api& gateway, display_names& names)
 {
     const auto course = wait_for("syncing the course structure", [&]() -> std::optional<nlohmann::json> {
         auto response = gateway.get(fmt::format("/v1/courses/{}", sample_course));
@@ -74,7 +75,7 @@ std::vector<std::int64_t> wait_for_structure(json_api& gateway, display_names& k
     for (const auto& module : course["modules"])
         for (const auto& lesson : module["lessons"]) {
             const auto id = lesson["lesson_id"].get<std::int64_t>();
-            known.lessons[id] = lesson["title"].get<std::string>();
+            names.lessons[id] = lesson["title"].get<std::string>();
             if (lesson["gradable_steps"].get<int>() > 0)
                 gradable.push_back(id);
         }
@@ -98,9 +99,9 @@ std::string find_or_create_account(
     json_api& gateway, const nlohmann::json& person, const std::string& language)
 {
     const auto email = person["email"].get<std::string>();
-    const auto known = gateway.get("/v1/users?email=" + base::percent_encode(email));
-    if (!known["users"].empty())
-        return known["users"][0]["id"].get<std::string>();
+    const auto existing = gateway.get("/v1/users?email=" + base::percent_encode(email));
+    if (!existing["users"].empty())
+        return existing["users"][0]["id"].get<std::string>();
     const auto number = person["user"].get<std::int64_t>();
     const auto phone = fmt::format("+38050{:07}", number % 10'000'000);
     const auto user = gateway.post(
@@ -114,17 +115,18 @@ std::string find_or_create_account(
 }
 
 std::vector<student> enrol_demo_students(json_api& sandbox, json_api& gateway, std::int64_t count,
-    const std::string& language, display_names& known)
+    const std::string& language, display_names& names)
 {
     std::vector<student> out;
-    auto wanted = nlohmann::json::array();
+    auto student_list = nlohmann::json::array();
     for (const auto id : new_student_ids(base::now(), count))
-        wanted.push_back({{"user", id}}); // names and emails follow from the id
-    const auto made = sandbox.post("/control/students", {{"course", sample_course}, {"list", wanted}});
-    for (const auto& student : made["students"]) {
+        student_list.push_back({{"user", id}}); // names and emails follow from the id
+    const auto created =
+        sandbox.post("/control/students", {{"course", sample_course}, {"list", student_list}});
+    for (const auto& student : created["students"]) {
         out.push_back(
             {student["user"].get<std::int64_t>(), find_or_create_account(gateway, student, language)});
-        known.students[out.back().user_id] =
+        names.students[out.back().user_id] =
             student["first_name"].get<std::string>() + " " + student["last_name"].get<std::string>();
     }
     return out;
@@ -136,7 +138,7 @@ void create_demo_users(json_api& sandbox, json_api& gateway, const std::string& 
 {
     const auto author = find_or_create_account(
         gateway, sandbox.get(fmt::format("/control/courses/{}", sample_course))["author"], language);
-    for (const auto course : {sample_course, authors_first_course})
+    for (const auto course : {sample_course, author_course_id})
         gateway.put("/v1/users/" + author + "/roles", {{"role", "author"}, {"course_id", course}});
 
     nlohmann::json ann{{"user", first_guest}, {"first_name", "Ann"}, {"last_name", "Example"}};
@@ -152,19 +154,19 @@ void create_demo_users(json_api& sandbox, json_api& gateway, const std::string& 
         find_or_create_account(gateway, person, language);
 
     const auto courses = sandbox.get("/control/courses")["courses"];
-    const bool is_there = std::any_of(courses.begin(), courses.end(),
-        [](const nlohmann::json& c) { return c["course"] == authors_first_course; });
-    if (is_there)
+    const bool course_exists = std::any_of(courses.begin(), courses.end(),
+        [](const nlohmann::json& c) { return c["course"] == author_course_id; });
+    if (course_exists)
         return;
     sandbox.post(
-        "/control/courses", {{"course", authors_first_course}, {"title", "Python: первые шаги"},
-                                {"free", true}, {"client_id", "my-client"}, {"client_secret", "my-secret"},
+        "/control/courses", {{"course", author_course_id}, {"title", "Python: первые шаги"}, {"free", true},
+                                {"client_id", "my-client"}, {"client_secret", "my-secret"},
                                 {"boomstream_api_key", "my-boomstream-key"}});
     auto people = nlohmann::json::array();
     for (const auto* name : {"boris", "clara", "dmitry"})
         people.push_back({{"user", first_guest + 1 + static_cast<std::int64_t>(people.size())},
             {"email", std::string(name) + "@example.org"}});
-    sandbox.post("/control/students", {{"course", authors_first_course}, {"list", people}});
+    sandbox.post("/control/students", {{"course", author_course_id}, {"list", people}});
 }
 
 // Enables a certificate for the sample course, and lets Maria finish the course. A school that has a template already
@@ -248,15 +250,15 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
     json_api gateway{gateway_url, token};
     json_api sandbox{sandbox_url, {}};
 
-    display_names known;
-    const auto lessons = wait_for_structure(gateway, known);
-    fmt::print("course {}: {} lessons, {} of them with tasks\n", sample_course, known.lessons.size(),
+    display_names names;
+    const auto lessons = wait_for_structure(gateway, names);
+    fmt::print("course {}: {} lessons, {} of them with tasks\n", sample_course, names.lessons.size(),
         lessons.size());
     gateway.put(fmt::format("/v1/courses/{}", sample_course),
         {{"title", sandbox.get(fmt::format("/control/courses/{}", sample_course))["title"]}});
     attach_videos(sandbox, gateway);
     create_demo_users(sandbox, gateway, language);
-    const auto students = enrol_demo_students(sandbox, gateway, student_count, language, known);
+    const auto students = enrol_demo_students(sandbox, gateway, student_count, language, names);
     fmt::print("{} students enrolled; simulating {} passed lessons\n\n", students.size(), passes);
     std::fflush(stdout);
 
@@ -280,12 +282,12 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
                 if (found == passed_at.end())
                     return true; // a lesson that opened together with another
                 if (type == "grant_failed") {
-                    fmt::print("{}: Boomstream rejected lesson {}: {}\n", known.students[key.first],
+                    fmt::print("{}: Boomstream rejected lesson {}: {}\n", names.students[key.first],
                         key.second, data.value("reason", std::string{}));
                     failed = true;
                 }
                 else {
-                    fmt::print("{}\n", format_grant_line(data, known, found->second));
+                    fmt::print("{}\n", format_grant_line(data, names, found->second));
                     ++confirmed;
                 }
                 std::fflush(stdout);
@@ -294,14 +296,14 @@ int run_demo(runtime::environment& env, const std::vector<std::string>& argv)
     });
 
     for (std::int64_t pass = 0; pass < expected; ++pass) {
-        const auto& who = students[static_cast<std::size_t>(pass % student_count)];
+        const auto& student = students[static_cast<std::size_t>(pass % student_count)];
         const auto lesson = lessons[static_cast<std::size_t>(pass / student_count)];
         {
             const std::lock_guard lock(mutex);
-            const auto response = sandbox.post(
-                "/control/pass", {{"course", sample_course}, {"user", who.stepik_id}, {"lesson", lesson}});
+            const auto response = sandbox.post("/control/pass",
+                {{"course", sample_course}, {"user", student.stepik_id}, {"lesson", lesson}});
             const auto at = base::parse_iso8601(response.value("at", std::string{}));
-            passed_at[{who.user_id, lesson}] = at.has_value() ? *at : base::now();
+            passed_at[{student.user_id, lesson}] = at.has_value() ? *at : base::now();
         }
         std::this_thread::sleep_for(pass_interval);
     }

@@ -32,8 +32,9 @@ int run_discard_secrets(runtime::environment& env, const std::vector<std::string
     else
         fmt::print("{}:\n",
             should_apply ? "Discarded" : "SECRET_KEY cannot decrypt these, so they would be discarded");
-    for (const auto& one : discarded)
-        fmt::print("  {}: {}{}\n", one.name, one.count, one.effect.empty() ? "" : " (" + one.effect + ")");
+    for (const auto& secrets : discarded)
+        fmt::print("  {}: {}{}\n", secrets.name, secrets.count,
+            secrets.effect.empty() ? "" : " (" + secrets.effect + ")");
     if (!missing.empty())
         fmt::print("To enter again:\n  {}\n", fmt::join(missing, "\n  "));
     if (!discarded.empty())

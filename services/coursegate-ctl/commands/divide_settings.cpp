@@ -30,27 +30,27 @@ setting_values settings_for(const std::string& instance, setting_values all)
     const auto daemon = daemon_of_instance(instance);
     all["ADMIN_PORT_" + daemon_setting_suffix(daemon)] =
         setting_or_empty(all, "ADMIN_PORT_" + daemon_setting_suffix(instance));
-    std::vector<std::string> asked;
+    std::vector<std::string> declared_names;
     if (daemon == queue_keeper) {
-        asked = {"AMQP_URL", "AMQP_PREFIX", "AMQP_CA_FILE", "MODULES"};
-        for (const std::string ending : {"", "_FILE"}) // its own login is the administrator's
-            all["AMQP_URL_" + daemon_setting_suffix(daemon) + ending] = all["AMQP_URL" + ending];
+        declared_names = {"AMQP_URL", "AMQP_PREFIX", "AMQP_CA_FILE", "MODULES"};
+        for (const std::string suffix : {"", "_FILE"}) // its own login is the administrator's
+            all["AMQP_URL_" + daemon_setting_suffix(daemon) + suffix] = all["AMQP_URL" + suffix];
     }
     else {
-        asked = declared_settings_of(daemon, all);
+        declared_names = declared_settings_of(daemon, all);
         build_daemon_lists(all, enabled_daemon_names());
     }
     // every program reads these
     for (const auto* const name : {"PATH", "TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS"})
-        asked.emplace_back(name);
+        declared_names.emplace_back(name);
 
-    auto own = select_daemon_settings(daemon, asked, all);
-    auto files = environment_of(own);
-    for (const auto& name : asked)
-        if (own.erase(name + "_FILE") > 0)
-            own[name] = files.secret(name, "secret read from a file").expose();
+    auto daemon_settings = select_daemon_settings(daemon, declared_names, all);
+    auto files = environment_of(daemon_settings);
+    for (const auto& name : declared_names)
+        if (daemon_settings.erase(name + "_FILE") > 0)
+            daemon_settings[name] = files.secret(name, "secret read from a file").expose();
     files.throw_if_errors();
-    return own;
+    return daemon_settings;
 }
 
 int run_divide_settings(runtime::environment&, const std::vector<std::string>& argv)

@@ -86,7 +86,7 @@ struct diagnostics : diagnosis
             failure = {e.what(), "coursegate-ctl setup --database URL", "serverlimits", {}, failure.breaks};
         }
         catch (const std::exception& error) {
-            failure.what = error.what();
+            failure.message = error.what();
             if (is_connection_limit_error(error.what()))
                 failure = {error.what(), "close other clients, or raise the limit", "serverlimits", {},
                     failure.breaks};
@@ -98,7 +98,7 @@ struct diagnostics : diagnosis
     void run_database_checks(const std::string& part, const std::function<void(diagnostics&)>& check)
     {
         begin(part);
-        if (!waits_for({"database"}))
+        if (!skip_if_broken({"database"}))
             run_checks(part, {"", "coursegate-ctl upgrade", "versionsdiffer"}, check);
     }
 };
@@ -127,12 +127,12 @@ void check_settings(diagnostics& checks)
         if (!is_known_setting(name)) // not a problem, because a rollback leaves newer settings
             checks.note("warning: unknown setting " + name + " is ignored; check its spelling");
     if (const auto missing = generate_missing_settings(all, settings_by_daemon()); !missing.empty())
-        checks.add({.what = fmt::format("missing: {}", fmt::join(missing, ", ")),
+        checks.add({.message = fmt::format("missing: {}", fmt::join(missing, ", ")),
             .fix = "coursegate-ctl upgrade",
             .page = "settingsmissing",
             .breaks = {"settings", "upgrade"}});
     for (const auto& error : validate_settings(all))
-        checks.add({.what = error,
+        checks.add({.message = error,
             .fix = "coursegate-ctl setup --set NAME=VALUE",
             .page = "settingsmissing",
             .breaks = {"settings"}});
@@ -155,7 +155,7 @@ void check_settings(diagnostics& checks)
 void check_applied_settings(diagnostics& checks)
 {
     const auto all = read_settings_file();
-    if (!are_daemons_started() || checks.waits_for({"settings", "upgrade"}))
+    if (!are_daemons_started() || checks.skip_if_broken({"settings", "upgrade"}))
         return;
     std::set<std::string> changed;
     components outdated;
@@ -164,16 +164,16 @@ void check_applied_settings(diagnostics& checks)
         if (!file)
             continue;
         const auto applied = parse_settings(std::string(std::istreambuf_iterator<char>(file), {}));
-        const auto wanted = settings_for(daemon, all);
+        const auto expected = settings_for(daemon, all);
         for (const auto& name : declared_settings_of(daemon, all))
-            if (setting_or_empty(applied, name) != setting_or_empty(wanted, name)) {
+            if (setting_or_empty(applied, name) != setting_or_empty(expected, name)) {
                 changed.insert(name);
                 outdated.insert(daemon);
             }
     }
     if (!changed.empty())
         checks.add(
-            {.what = "changed after the daemons started: " + short_list({changed.begin(), changed.end()}),
+            {.message = "changed after the daemons started: " + short_list({changed.begin(), changed.end()}),
                 .fix = "coursegate-ctl setup",
                 .page = "settingsmissing",
                 .breaks = outdated});
@@ -188,7 +188,7 @@ void check_logins(diagnostics& checks, const std::string& prefix, finding refusa
         if (const auto name = prefix + daemon_setting_suffix(daemon); !checks.all[name].empty())
             if (const auto error = error_of(daemon, name); !error.empty()) {
                 refused.push_back(daemon);
-                refusal.what = short_list(refused) + " cannot connect: " + error;
+                refusal.message = short_list(refused) + " cannot connect: " + error;
                 refusal.breaks.insert(daemon);
             }
     if (!refused.empty())
@@ -211,8 +211,8 @@ bool check_migrations(diagnostics& checks, db::session& owner)
             {"upgrade"}, breaks});
     else {
         if (!migrations.newer_version.empty())
-            checks.add({.what = "rolled back from version " + migrations.newer_version +
-                                ", whose queues keep collecting messages",
+            checks.add({.message = "rolled back from version " + migrations.newer_version +
+                                   ", whose queues keep collecting messages",
                 .fix = "upgrade again soon",
                 .page = "versionsdiffer",
                 .is_warning = true});
@@ -249,9 +249,9 @@ void check_database(diagnostics& checks, const db::settings& login)
         checks.add({lock, "runuser -u postgres -- psql -c 'select pg_terminate_backend(PID)'",
             "databaselocked", {}, {"database"}});
     if (const auto keys = checks.all["SECRET_KEY"]; !keys.empty() && server.locks.empty())
-        if (const auto boxes = count_encrypted_secrets(owner, keys); boxes.undecryptable > 0)
+        if (const auto secrets = count_encrypted_secrets(owner, keys); secrets.undecryptable > 0)
             checks.add({fmt::format(
-                            "SECRET_KEY cannot decrypt {} secrets in the database", boxes.undecryptable),
+                            "SECRET_KEY cannot decrypt {} secrets in the database", secrets.undecryptable),
                 "append the previous key (SECRET_KEY=current,old) and restart; if it is lost, run coursegate-ctl discard-secrets",
                 "settingsmissing", {}, {"settings"}});
 }
@@ -261,13 +261,13 @@ void check_broker_exposure(diagnostics& checks)
 {
     if (!has_systemd_units() || !is_broker_local(checks.all))
         return;
-    constexpr int is_ours = 3, is_shared = 4;
+    constexpr int dedicated_broker_code = 3, shared_broker_code = 4;
     const auto open = run_program({"bash", daemon_path("restrict-broker"), "--check"});
     const auto exposed = "it listens beyond loopback, on the ports " + open.output;
-    if (open.code == is_ours) // setup also deletes guest
+    if (open.code == dedicated_broker_code) // setup also deletes guest
         return checks.add({exposed, "coursegate-ctl setup --yes", "settingsmissing"});
-    if (open.code == is_shared)
-        checks.add({.what = exposed,
+    if (open.code == shared_broker_code)
+        checks.add({.message = exposed,
             .fix = "block them in the firewall; setup leaves a shared or customised broker alone",
             .page = "settingsmissing",
             .is_warning = true});
@@ -366,7 +366,7 @@ struct instance_state
 };
 
 // Leaves out those whose admin port is unknown.
-std::vector<instance_state> ask_instances(const setting_values& all)
+std::vector<instance_state> probe_instances(const setting_values& all)
 {
     std::vector<instance_state> out;
     for (const auto& name : instance_names(all, enabled_daemon_names())) {
@@ -428,7 +428,7 @@ void check_instance_counts(diagnostics& checks, const amqp::settings& broker)
     if (deployment_form_of(checks.all) == deployment_form::package)
         return;
     for (const auto& daemon : scalable_daemons) {
-        if (checks.waits_for({"database", "broker", "settings", daemon}))
+        if (checks.skip_if_broken({"database", "broker", "settings", daemon}))
             continue;
         amqp::topology first;
         first.queues.push_back(slices::find(daemon).queues.front());
@@ -444,7 +444,7 @@ void check_daemons(diagnostics& checks, const std::vector<instance_state>& insta
 {
     if (instances.empty())
         return checks.skip("the settings name no admin port");
-    auto silent = names_where(instances, [](const auto& one) { return !one.is_responding; });
+    auto silent = names_where(instances, [](const auto& instance) { return !instance.is_responding; });
     // keep-queues has no port to ask.
     if (has_systemd_units() && run_program({"systemctl", "is-active", "coursegate@keep-queues"}).code != 0)
         silent.emplace_back("keep-queues");
@@ -457,15 +457,15 @@ void check_daemons(diagnostics& checks, const std::vector<instance_state>& insta
         checks.add(
             {subject(silent) + " not responding", restart_command(silent), "daemondown", needs, stopped});
 
-    const auto outdated = names_where(instances, [](const auto& one) {
-        const auto version = version_from_metrics(one.metrics);
+    const auto outdated = names_where(instances, [](const auto& instance) {
+        const auto version = version_from_metrics(instance.metrics);
         return !version.empty() && version != COURSEGATE_VERSION;
     });
     if (!outdated.empty())
         checks.add({subject(outdated) + " running a different version", restart_command(outdated),
             "versionsdiffer", {"upgrade"}});
-    else if (const auto stale =
-                 names_where(instances, [](const auto& one) { return has_module_mismatch(one.metrics); });
+    else if (const auto stale = names_where(
+                 instances, [](const auto& instance) { return has_module_mismatch(instance.metrics); });
         !stale.empty())
         checks.add(
             {short_list(stale) + (stale.size() == 1 ? " was" : " were") + " started with different modules",
@@ -481,9 +481,10 @@ void check_daemons(diagnostics& checks, const std::vector<instance_state>& insta
     }
     for (auto& [host, names] : callers) {
         names.erase(std::unique(names.begin(), names.end()), names.end());
-        const auto hindered = stopped_daemons({}, names);
+        const auto affected_daemons = stopped_daemons({}, names);
         checks.add({host + " is not responding to " + short_list(names), "curl -sSI https://" + host,
-            "providercircuitopen", hindered.contains("telegram-bot") ? hindered : components{}, hindered});
+            "providercircuitopen",
+            affected_daemons.contains("telegram-bot") ? affected_daemons : components{}, affected_daemons});
     }
     if (!lossy_queues.empty())
         checks.add({"events for " + short_list({lossy_queues.begin(), lossy_queues.end()}) + " were lost",
@@ -496,7 +497,7 @@ void check_daemons(diagnostics& checks, const std::vector<instance_state>& insta
                 "journalctl -u coursegate@" + instance.name + " -n 30", "daemonnotready",
                 {"database", "broker", "settings", daemon}, stopped_daemons(instances, {instance.name})});
     }
-    checks.waits_for({"database", "broker"}); // a daemon may not have noticed yet
+    checks.skip_if_broken({"database", "broker"}); // a daemon may not have noticed yet
 }
 
 // The daemons notice a keep-queues that hangs, or that runs in another container.
@@ -517,33 +518,34 @@ void add_problem(diagnostics& checks, const faults::fault& problem)
 void check_backups(diagnostics& checks, const std::vector<faults::fault>& problems)
 {
     const std::string setup = "coursegate-ctl backup setup /mnt/backups";
-    const std::string where = "; mount a folder of another machine, or use a bucket as in backups.md";
-    const bool is_ours = has_own_database(checks.all);
+    const std::string advice = "; mount a folder of another machine, or use a bucket as in backups.md";
+    const bool is_own_database = has_own_database(checks.all);
     // A failing archive also fails the backup, and that fails its test restore.
     for (const auto* name : {"backup_archive", "backup", "backup_proof"})
         for (const auto& problem : problems)
             if (problem.kind->name == name) {
                 const auto& kind = *problem.kind;
                 return checks.add({format_problem(problem),
-                    is_ours
+                    is_own_database
                         ? kind.command // Otherwise a dump has brought the records of another server along.
                         : "use the backups of your database provider, and run this SQL: delete from accounts.backups",
                     kind.runbook, {"disk"}});
             }
-    if (!is_ours)
+    if (!is_own_database)
         checks.skip("enable the backups of your database provider");
     else if (!has_backups(*checks.owner))
         checks.is_local_trial() ? checks.skip("a local trial needs no backups")
-                                : checks.add({"no backup exists" + where, setup, "backupmissing"});
+                                : checks.add({"no backup exists" + advice, setup, "backupmissing"});
     else if (has_systemd_units() &&
              run_program({"systemctl", "is-active", "coursegate-backup.timer"}).code != 0)
         checks.add({"the nightly backup is switched off", "systemctl enable --now coursegate-backup.timer",
             "backupold"});
     else if (are_backups_on_database_disk(*checks.owner))
-        checks.add({.what = "the backups are on the database's own disk, and would be lost with it" + where,
-            .fix = setup,
-            .page = "backupmissing",
-            .is_warning = true});
+        checks.add(
+            {.message = "the backups are on the database's own disk, and would be lost with it" + advice,
+                .fix = setup,
+                .page = "backupmissing",
+                .is_warning = true});
 }
 
 // A course whose students may lack videos is not in order, even if only its author can help.
@@ -582,7 +584,7 @@ std::vector<faults::fault> check_work(diagnostics& checks)
     for (const auto& outbox : state.outboxes)
         for (const auto& slice : slices::enabled_slices())
             if (slice.schemas.front() == outbox.schema && outbox.oldest_seconds > 60 &&
-                !checks.waits_for({"broker", slice.service}))
+                !checks.skip_if_broken({"broker", slice.service}))
             {
                 delayed.push_back(outbox.schema);
                 senders.insert(slice.service);
@@ -593,7 +595,7 @@ std::vector<faults::fault> check_work(diagnostics& checks)
     for (const auto& problem : state.faults)
         if (!is_reported_by_another_part(problem))
             add_problem(checks, problem);
-    checks.waits_for({"broker", "stepik-sync", "boomstream-grant"});
+    checks.skip_if_broken({"broker", "stepik-sync", "boomstream-grant"});
     return state.faults;
 }
 
@@ -621,15 +623,15 @@ void check_site(diagnostics& checks)
     if (site.empty())
         return checks.skip("APP_URL is not set");
     json_api{site, {}, {}, request_timeout}.get("/healthz");
-    checks.waits_for({"database"}); // /healthz responds without it, and the pages do not
+    checks.skip_if_broken({"database"}); // /healthz responds without it, and the pages do not
     constexpr std::string_view secure = "https://";
     if (!site.starts_with(secure)) {
         if (!checks.is_local_trial())
-            checks.add(
-                {.what = is_loopback(site) ? "only this machine can open " + site : "sign-in requires HTTPS",
-                    .fix = "coursegate-ctl setup --site https://…",
-                    .page = "sitedown",
-                    .is_warning = is_loopback(site)});
+            checks.add({.message = is_loopback(site) ? "only this machine can open " + site
+                                                     : "sign-in requires HTTPS",
+                .fix = "coursegate-ctl setup --site https://…",
+                .page = "sitedown",
+                .is_warning = is_loopback(site)});
         return;
     }
     if (!has_program("openssl"))
@@ -637,9 +639,10 @@ void check_site(diagnostics& checks)
     const auto name = site.substr(secure.size(), site.find_first_of(":/", secure.size()) - secure.size());
     const auto port =
         site.find(':', secure.size()) == site.npos ? ":443" : site.substr(site.find(':', secure.size()));
-    const auto seen = run_program(
+    const auto handshake = run_program(
         {"openssl", "s_client", "-connect", name + port, "-servername", name}, {}, std::chrono::seconds(15));
-    const auto two_weeks = run_program({"openssl", "x509", "-noout", "-checkend", "1209600"}, seen.output);
+    const auto two_weeks =
+        run_program({"openssl", "x509", "-noout", "-checkend", "1209600"}, handshake.output);
     if (two_weeks.output.find("will expire") != std::string::npos)
         checks.add({"TLS certificate expires within two weeks", "journalctl -u caddy -n 50",
             "tlscertificateexpiring"});
@@ -671,7 +674,7 @@ void check_bot_token(diagnostics& checks)
 
 void check_bot(diagnostics& checks)
 {
-    if (checks.waits_for({"telegram-bot", "broker", "settings"}))
+    if (checks.skip_if_broken({"telegram-bot", "broker", "settings"}))
         return;
     const auto username = registered_bot_username(*checks.owner, checks.all["TELEGRAM_BOT_TOKEN"]);
     if (username.empty()) // web-gateway needs the token, too
@@ -690,12 +693,12 @@ void check_machine(diagnostics& checks)
     if (const auto form = deployment_form_of(checks.all);
         form == deployment_form::one_container || form == deployment_form::kubernetes)
         return checks.skip("this container stores nothing; watch the disks of your servers");
-    constexpr std::uintmax_t nearly_nothing = 100 << 20; // RabbitMQ stops at 50 MB
+    constexpr std::uintmax_t min_free_bytes = 100 << 20; // RabbitMQ stops at 50 MB
     for (const auto& [folder, disk] : faults::find_low_disks())
         checks.add(
             {fmt::format("{}% of disk space is free on {}", disk.available * 100 / disk.capacity, folder),
                 "free up space; du -xh --max-depth=3 / | sort -h | tail -n 20 shows what takes it",
-                "diskfillingup", {}, disk.available < nearly_nothing ? components{"disk"} : components{}});
+                "diskfillingup", {}, disk.available < min_free_bytes ? components{"disk"} : components{}});
     if (has_systemd() && has_program("timedatectl") &&
         run_program({"timedatectl", "show", "-p", "NTPSynchronized", "--value"}).output.starts_with("no"))
         checks.add({"system clock is not synchronized", "timedatectl set-ntp true", "clockskew"});
@@ -715,7 +718,7 @@ void check_all(diagnostics& checks, const db::settings& owner, const amqp::setti
     checks.run_checks("settings", bad_settings, check_applied_settings);
     std::vector<instance_state> instances;
     checks.run_checks("broker", broker_down, [&](auto&) { check_broker(checks, broker); });
-    checks.run_checks("daemons", daemons_down, [&](auto&) { instances = ask_instances(checks.all); });
+    checks.run_checks("daemons", daemons_down, [&](auto&) { instances = probe_instances(checks.all); });
     checks.run_checks("broker", broker_down, [&](auto&) { check_broker_alarm(checks, instances); });
     checks.run_checks(
         "bot", {"", "journalctl -u coursegate@telegram-bot -n 30", "botlagging"}, check_bot_token);
@@ -740,7 +743,7 @@ void print_report(const diagnostics& checks)
     for (const auto& part : checks.parts()) {
         for (const auto& found : part.findings)
             fmt::print("{:<8}{}: {}. Fix: {} ({}#{})\n", found.is_warning ? "WARNING" : "NOT OK", part.name,
-                found.what, advice_for_deployment(checks.all, found.fix), runbook_path(), found.page);
+                found.message, advice_for_deployment(checks.all, found.fix), runbook_path(), found.page);
         if (part.result() == verdict::skipped)
             fmt::print("skipped {}: {}\n", part.name, part.skip_reason);
         else if (part.result() == verdict::ok)
@@ -763,7 +766,7 @@ nlohmann::json report_json(const diagnostics& checks)
             out["skipped"][part.name] = part.skip_reason;
         for (const auto& found : part.findings)
             out[found.is_warning ? "warnings" : "findings"].push_back({{"part", part.name},
-                {"message", found.what}, {"fix", advice_for_deployment(checks.all, found.fix)},
+                {"message", found.message}, {"fix", advice_for_deployment(checks.all, found.fix)},
                 {"runbook", runbook_path() + "#" + found.page}});
     }
     return out;

@@ -16,17 +16,18 @@ constexpr std::size_t max_timeline_entries = 10;
 // Empty if there is no text at `pointer`.
 std::string text_at(const nlohmann::json& from, const char* pointer)
 {
-    const nlohmann::json::json_pointer at(pointer);
-    return from.contains(at) && from[at].is_string() ? from[at].get<std::string>() : std::string();
+    const nlohmann::json::json_pointer location(pointer);
+    return from.contains(location) && from[location].is_string() ? from[location].get<std::string>()
+                                                                 : std::string();
 }
 
 // Pairs of a time in ISO 8601 and what happened then, the earliest first.
 std::vector<std::pair<std::string, std::string>> build_timeline(const nlohmann::json& trail)
 {
     std::vector<std::pair<std::string, std::string>> out;
-    const auto add = [&](const nlohmann::json& from, const char* pointer, std::string what) {
-        if (auto when = text_at(from, pointer); !when.empty())
-            out.emplace_back(std::move(when), std::move(what));
+    const auto add = [&](const nlohmann::json& from, const char* pointer, std::string description) {
+        if (auto time = text_at(from, pointer); !time.empty())
+            out.emplace_back(std::move(time), std::move(description));
     };
     add(trail, "/progress/date_joined", "enrolled in the course on Stepik");
     add(trail, "/progress/left_at", "left the course on Stepik");
@@ -35,24 +36,24 @@ std::vector<std::pair<std::string, std::string>> build_timeline(const nlohmann::
     add(trail, "/stepik/last_read_at", "last Stepik sync");
     add(trail, "/decision/decided_at", "decided: " + text_at(trail, "/decision/detail"));
     for (const auto& grant : trail["grants"]) {
-        const auto of = " (" + text_at(grant, "/subscription_code") + ")";
-        add(grant, "/requested_at", "request sent to Boomstream" + of);
-        add(grant, "/confirmed_at", "video unlocked" + of);
-        add(grant, "/revoked_at", "video locked" + of);
-        add(grant, "/next_attempt_at", "next retry" + of);
+        const auto subscription_suffix = " (" + text_at(grant, "/subscription_code") + ")";
+        add(grant, "/requested_at", "request sent to Boomstream" + subscription_suffix);
+        add(grant, "/confirmed_at", "video unlocked" + subscription_suffix);
+        add(grant, "/revoked_at", "video locked" + subscription_suffix);
+        add(grant, "/next_attempt_at", "next retry" + subscription_suffix);
     }
     std::ranges::stable_sort(out, {}, [](const auto& moment) { return moment.first; });
     return out;
 }
 
-void print_access_explanation(const nlohmann::json& why)
+void print_access_explanation(const nlohmann::json& explanation)
 {
-    fmt::print("{}\n  {}\n  {}\n", why.value("open", false) ? "OPEN" : "LOCKED",
-        text_at(why, "/student/sentence"), text_at(why, "/student/action"));
+    fmt::print("{}\n  {}\n  {}\n", explanation.value("open", false) ? "OPEN" : "LOCKED",
+        text_at(explanation, "/student/sentence"), text_at(explanation, "/student/action"));
     for (const auto* problems : {"course_problems", "provider_problems"})
-        for (const auto& problem : why["ops"][problems])
+        for (const auto& problem : explanation["ops"][problems])
             fmt::print("  ! {}\n", problem.get<std::string>());
-    const auto& trail = why["trail"];
+    const auto& trail = explanation["trail"];
     for (const auto& grant : trail["grants"])
         if (const auto reason = text_at(grant, "/provider_reason"); !reason.empty())
             fmt::print("  ! Boomstream: {}\n", reason);
@@ -60,8 +61,8 @@ void print_access_explanation(const nlohmann::json& why)
         trail["progress"].value("steps_total", 0));
     const auto moments = build_timeline(trail);
     for (auto i = moments.size() - std::min(moments.size(), max_timeline_entries); i < moments.size(); ++i) {
-        const auto& [when, what] = moments[i];
-        fmt::print("{} {} UTC  {}\n", when.substr(0, 10), when.substr(11, 8), what);
+        const auto& [time, description] = moments[i];
+        fmt::print("{} {} UTC  {}\n", time.substr(0, 10), time.substr(11, 8), description);
     }
     fmt::print("\nUse --json for details: rule, steps, videos, events\n");
 }
@@ -82,11 +83,11 @@ int run_explain_access(runtime::environment& env, const std::vector<std::string>
         base::percent_encode(args.positional()[1]), base::percent_encode(args.value("--lang", "en")));
     if (args.has("--course"))
         path += fmt::format("&course={}", args.number("--course", 0));
-    const auto why = api.get(path);
+    const auto explanation = api.get(path);
     if (args.has("--json"))
-        fmt::print("{}\n", why.dump(2));
+        fmt::print("{}\n", explanation.dump(2));
     else
-        print_access_explanation(why);
+        print_access_explanation(explanation);
     return 0;
 }
 

@@ -16,14 +16,14 @@ namespace {
 // Makes a sign-in link, because a code alone does not open an account with a role.
 std::string create_sign_in_link(json_api& gateway, const std::string& url, const std::string& id)
 {
-    const auto made = gateway.post("/v1/sign-in-links", {{"user", id}, {"reason", "coursegate-ctl admin"}});
-    return made["url"].is_null() ? url + made["path"].get<std::string>() : made["url"].get<std::string>();
+    const auto link = gateway.post("/v1/sign-in-links", {{"user", id}, {"reason", "coursegate-ctl admin"}});
+    return link["url"].is_null() ? url + link["path"].get<std::string>() : link["url"].get<std::string>();
 }
 
-void assign_admin_role(json_api& gateway, const std::string& id, bool is_dry)
+void assign_admin_role(json_api& gateway, const std::string& id, bool is_dry_run)
 {
     gateway.put("/v1/users/" + id + "/roles",
-        {{"role", "admin"}, {"reason", "coursegate-ctl admin"}, {"dry_run", is_dry}});
+        {{"role", "admin"}, {"reason", "coursegate-ctl admin"}, {"dry_run", is_dry_run}});
 }
 
 } // namespace
@@ -41,11 +41,11 @@ int run_admin(runtime::environment& env, const std::vector<std::string>& argv)
     env.throw_if_errors();
     json_api gateway{url, token};
 
-    const auto known = gateway.get("/v1/users?email=" + base::percent_encode(email));
-    const auto& users = known["users"];
-    const bool is_new = users.empty(), is_dry = args.has("--dry-run");
-    nlohmann::json out{{"email", email}, {"is_new", is_new}, {"dry_run", is_dry}};
-    if (is_dry && is_new) {
+    const auto existing = gateway.get("/v1/users?email=" + base::percent_encode(email));
+    const auto& users = existing["users"];
+    const bool is_new = users.empty(), is_dry_run = args.has("--dry-run");
+    nlohmann::json out{{"email", email}, {"is_new", is_new}, {"dry_run", is_dry_run}};
+    if (is_dry_run && is_new) {
         gateway.post("/v1/users", {{"email", email}, {"dry_run", true}});
         // The account does not exist yet, so another one shows whether this token may assign roles.
         if (const auto others = gateway.get("/v1/users?limit=1")["users"]; !others.empty())
@@ -54,13 +54,13 @@ int run_admin(runtime::environment& env, const std::vector<std::string>& argv)
     else {
         const auto& user = is_new ? gateway.post("/v1/users", {{"email", email}}) : users[0];
         const auto id = user["id"].get<std::string>();
-        assign_admin_role(gateway, id, is_dry);
+        assign_admin_role(gateway, id, is_dry_run);
         if (is_new)
             out["url"] = create_sign_in_link(gateway, url, id);
     }
     if (args.has("--json"))
         fmt::print("{}\n", out.dump(2));
-    else if (is_dry)
+    else if (is_dry_run)
         fmt::print("{} would {}become an administrator\n", email, is_new ? "get an account and " : "");
     else
         fmt::print("{} is an administrator\n", email);

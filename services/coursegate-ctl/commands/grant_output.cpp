@@ -25,27 +25,28 @@ std::string format_elapsed(
 
 } // namespace
 
-std::string format_grant_line(const nlohmann::json& issued, const display_names& known,
+std::string format_grant_line(const nlohmann::json& issued, const display_names& names,
     const std::optional<base::time_point>& passed_at)
 {
     const auto user = issued.value("user_id", std::string{});
     const auto lesson = issued.value("lesson_id", std::int64_t{0});
-    const auto student = known.students.find(user);
-    const auto title = known.lessons.find(lesson);
-    const auto seen = time_field(issued, "seen_at");
+    const auto student = names.students.find(user);
+    const auto title = names.lessons.find(lesson);
+    const auto seen_at = time_field(issued, "seen_at");
     const auto requested = time_field(issued, "requested_at");
     const auto confirmed = time_field(issued, "confirmed_at");
     const auto passed = passed_at ? passed_at : time_field(issued, "latest_passed_at");
-    const auto what = fmt::format("{:<22} {:<34}", student == known.students.end() ? user : student->second,
-        title == known.lessons.end() ? std::to_string(lesson) : title->second);
+    const auto subject =
+        fmt::format("{:<22} {:<34}", student == names.students.end() ? user : student->second,
+            title == names.lessons.end() ? std::to_string(lesson) : title->second);
     if (!passed) { // bought, given, or open by rule
         const auto queued = time_field(issued, "queued_at");
-        return fmt::format("{} {}: queued →({}) requested →({}) confirmed   {} total", what,
+        return fmt::format("{} {}: queued →({}) requested →({}) confirmed   {} total", subject,
             issued.value("cause", std::string{}), format_elapsed(queued, requested),
             format_elapsed(requested, confirmed), format_elapsed(queued, confirmed));
     }
-    return fmt::format("{} passed →({}{}) detected →({}) requested →({}) confirmed   {} total", what,
-        passed_at ? "" : "at most ", format_elapsed(passed, seen), format_elapsed(seen, requested),
+    return fmt::format("{} passed →({}{}) detected →({}) requested →({}) confirmed   {} total", subject,
+        passed_at ? "" : "at most ", format_elapsed(passed, seen_at), format_elapsed(seen_at, requested),
         format_elapsed(requested, confirmed), format_elapsed(passed, confirmed));
 }
 

@@ -20,7 +20,7 @@ struct display_names
 // `passed_at` is when the student passed on Stepik, if that is known to the millisecond (the sandbox reports
 // it). Without it the line says "at most", from the interval that Stepik lets us see. A grant without a pass
 // shows its cause instead.
-std::string format_grant_line(const nlohmann::json& issued, const display_names& known,
+std::string format_grant_line(const nlohmann::json& issued, const display_names& names,
     const std::optional<base::time_point>& passed_at);
 
 } // namespace coursegate::ctl

@@ -29,11 +29,11 @@ constexpr int checks_per_full_check = 4;
 
 // Waits for the next check. A queue whose daemon is down gets no probes, so it is bound again every three
 // seconds.
-void wait_for_next_check(amqp::topology_guard& care)
+void wait_for_next_check(amqp::topology_guard& guard)
 {
-    for (auto rested = 0s; rested < amqp::topology_guard::check_interval; rested += 3s) {
+    for (auto waited = 0s; waited < amqp::topology_guard::check_interval; waited += 3s) {
         std::this_thread::sleep_for(3s);
-        care.rebind_unconsumed();
+        guard.rebind_unconsumed();
     }
 }
 
@@ -46,29 +46,29 @@ void maintain_topology(
         log::warning("MODULES differs from the last migration; maintaining the queues of that migration",
             {{"modules", fmt::to_string(fmt::join(modules, ","))}});
     slices::set_enabled(modules);
-    amqp::topology_guard care{broker, slices::full_topology()};
-    care.restore(); // the last check may have been long ago
+    amqp::topology_guard guard{broker, slices::full_topology()};
+    guard.restore(); // the last check may have been long ago
     for (int check = 1;; ++check) {
-        if (const auto sent = care.republish_unrouted(); sent > 0)
+        if (const auto sent = guard.republish_unrouted(); sent > 0)
             log::warning("republishing unrouted events", {{"events", sent}});
-        wait_for_next_check(care);
+        wait_for_next_check(guard);
         using scope = amqp::topology_guard::scope;
-        const bool is_whole = check % checks_per_full_check == 0;
-        const auto missing = care.find_missing(is_whole ? scope::everything : scope::event_path);
+        const bool is_full_check = check % checks_per_full_check == 0;
+        const auto missing = guard.find_missing(is_full_check ? scope::everything : scope::event_path);
         if (!missing.empty())
-            care.divert_events();
-        const auto unbound = missing.empty() ? care.find_unbound() : std::vector<std::string>{};
+            guard.divert_events();
+        const auto unbound = missing.empty() ? guard.find_unbound() : std::vector<std::string>{};
         if (!missing.empty() || !unbound.empty()) {
             if (modules_at_broker(broker, configured) != modules)
                 return; // the next call begins with a repair
             log::warning("RabbitMQ topology is incomplete",
                 {{"what", fmt::format("{}", fmt::join(missing, ", "))},
                     {"bindings_of", fmt::format("{}", fmt::join(unbound, ", "))}});
-            care.restore();
+            guard.restore();
             log::warning("RabbitMQ topology restored");
         }
-        else if (is_whole)
-            care.rebind();
+        else if (is_full_check)
+            guard.rebind();
         pause.reset();
     }
 }

@@ -68,7 +68,7 @@ nlohmann::json import_request(std::span<const legacy_user> people, const user_im
             quote_csv_cell(person.first_name), quote_csv_cell(person.last_name),
             quote_csv_cell(person.stepik_user_id), quote_csv_cell(person.phone), quote_csv_cell(person.code));
         nlohmann::json row{
-            {"line", first_user_line + rows.size()}, {"has_ended", !person.access.why_ended.empty()}};
+            {"line", first_user_line + rows.size()}, {"has_ended", !person.access.end_reason.empty()}};
         if (!person.access.last_day.empty())
             row["last_day"] = person.access.last_day;
         if (options.trusts_ids && !person.telegram_id.empty())
@@ -92,14 +92,14 @@ std::string row_remark(const nlohmann::json& row, const legacy_user& person)
     const auto effect = row.value("access_effect", "");
     if (effect == "overridden")
         return "keeps what staff have decided here, which differs from the dump";
-    if (!person.access.why_ended.empty())
-        return (effect == "loses" ? "loses access: " : "stays without access: ") + person.access.why_ended;
+    if (!person.access.end_reason.empty())
+        return (effect == "loses" ? "loses access: " : "stays without access: ") + person.access.end_reason;
     if (!person.access.last_day.empty())
         return "has access until " + person.access.last_day;
     if (effect == "gains" && person.code.empty())
         return "gains access, but had no code in the legacy system";
-    const auto& fills = row["updated_fields"];
-    return std::find(fills.begin(), fills.end(), "access_until") == fills.end()
+    const auto& updated_fields = row["updated_fields"];
+    return std::find(updated_fields.begin(), updated_fields.end(), "access_until") == updated_fields.end()
                ? ""
                : "no longer has an end of access";
 }
@@ -214,13 +214,13 @@ void import_videos(
 
 std::string find_author(json_api gateway, const std::string& email)
 {
-    const auto known = gateway.get("/v1/users?email=" + base::percent_encode(email))["users"];
-    if (known.empty())
+    const auto existing = gateway.get("/v1/users?email=" + base::percent_encode(email))["users"];
+    if (existing.empty())
         throw call_failed("no user has the email " + email, 404);
-    auto id = known[0]["id"].get<std::string>();
+    auto id = existing[0]["id"].get<std::string>();
     const auto roles = gateway.get("/v1/users/" + id + "/roles")["roles"];
-    for (const auto& one : roles)
-        if (one["role"] == "admin" || one["role"] == "author")
+    for (const auto& role : roles)
+        if (role["role"] == "admin" || role["role"] == "author")
             return id;
     throw usage_error(email + " is not an author or admin");
 }
@@ -254,8 +254,8 @@ int run_legacy_import(runtime::environment& env, const std::vector<std::string>&
             gateway.get("/v1/courses/" + base::percent_encode(args.value("--course")))["course_id"]
                 .get<std::int64_t>();
     fmt::print("skipped:\n");
-    for (const auto& one : old.skipped)
-        fmt::print("  {}\n", one);
+    for (const auto& skipped : old.skipped)
+        fmt::print("  {}\n", skipped);
     import_users(gateway, old.people, options); // first, so that no new video is granted past an expiry
     if (!old.videos.empty())
         import_videos(gateway, args.value("--course"), old.videos, should_apply);

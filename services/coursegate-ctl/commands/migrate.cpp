@@ -69,9 +69,9 @@ bool is_declared(const amqp::settings& broker, const amqp::topology& topology)
 // share, and apply_roles() refuses that.
 void skip_shared_logins(std::vector<slices::role_setting>& roles, const db::settings& owner)
 {
-    const auto own = parse_login(owner.url);
+    const auto owner_login = parse_login(owner.url);
     const auto is_shared = [&](const slices::role_setting& r) {
-        return own.has_value() && r.role == own->user;
+        return owner_login.has_value() && r.role == owner_login->user;
     };
     if (std::ranges::any_of(roles, is_shared) && !read_allowance(owner).is_superuser)
         std::erase_if(roles, is_shared);
@@ -101,12 +101,12 @@ int print_migration_plan(const migration_plan& plan, const amqp::settings& broke
                                .dump(2));
         return 0;
     }
-    for (const auto& one : plan.removed_modules)
-        fmt::print("would remove the module {}, which holds no data\n", one);
-    for (const auto& one : plan.pending)
-        fmt::print("would apply {}\n", one);
-    for (const auto& one : missing)
-        fmt::print("would declare {}\n", one);
+    for (const auto& module_name : plan.removed_modules)
+        fmt::print("would remove the module {}, which holds no data\n", module_name);
+    for (const auto& migration : plan.pending)
+        fmt::print("would apply {}\n", migration);
+    for (const auto& name : missing)
+        fmt::print("would declare {}\n", name);
     fmt::print("nothing was changed\n");
     return 0;
 }
@@ -190,38 +190,39 @@ int run_migrate(runtime::environment& env, const std::vector<std::string>& argv)
     const auto removed = slices::remove_disabled_modules(session);
 
     const auto topology = slices::full_topology();
-    const bool was_there = is_declared(broker, topology);
+    const bool was_declared = is_declared(broker, topology);
     apply_topology(broker);
     const auto declared_at = std::chrono::steady_clock::now();
 
     const auto all = db::migrate(session, slices::migrations());
-    std::vector<std::string> fresh;
-    for (const auto& one : all)
-        if (!one.already_applied)
-            fresh.push_back(one.schema + "/" + one.name);
+    std::vector<std::string> newly_applied;
+    for (const auto& migration : all)
+        if (!migration.already_applied)
+            newly_applied.push_back(migration.schema + "/" + migration.name);
 
     slices::rebuild_extension_views(session);
     slices::apply_roles(session, roles);
 
-    if (!was_there)
+    if (!was_declared)
         std::this_thread::sleep_until(declared_at + delay_after_declaration);
     session.transact(slices::record_completed_migration);
     if (args.has("--json")) {
-        fmt::print("{}\n", nlohmann::json{{"dry_run", false}, {"migrations", fresh},
+        fmt::print("{}\n", nlohmann::json{{"dry_run", false}, {"migrations", newly_applied},
                                {"removed_modules", removed}, {"roles", roles.size()},
-                               {"queues", amqp::queue_count(topology)}, {"queues_were_there", was_there}}
+                               {"queues", amqp::queue_count(topology)}, {"queues_were_there", was_declared}}
                                .dump(2));
         return 0;
     }
-    for (const auto& one : removed)
-        fmt::print("removed the module {}, which held no data\n", one);
-    if (fresh.size() < all.size()) // a new database gets all of them, and nobody reads that list
-        for (const auto& one : fresh)
-            fmt::print("applied {}\n", one);
-    fmt::print("database: {} migration{} applied\n", fresh.size(), fresh.size() == 1 ? "" : "s");
+    for (const auto& module_name : removed)
+        fmt::print("removed the module {}, which held no data\n", module_name);
+    if (newly_applied.size() < all.size()) // a new database gets all of them, and nobody reads that list
+        for (const auto& migration : newly_applied)
+            fmt::print("applied {}\n", migration);
+    fmt::print(
+        "database: {} migration{} applied\n", newly_applied.size(), newly_applied.size() == 1 ? "" : "s");
     fmt::print("roles: {} set up\n", roles.size());
     fmt::print(
-        "broker: {} queues {}\n", amqp::queue_count(topology), was_there ? "already exist" : "declared");
+        "broker: {} queues {}\n", amqp::queue_count(topology), was_declared ? "already exist" : "declared");
     return 0;
 }
 

@@ -64,9 +64,9 @@ void apply_topology(amqp::settings broker)
     broker.connect_timeout = std::chrono::seconds(60); // a new cluster is slow to agree on its first change
     const auto topology = slices::full_topology();
     { // First, or a running keep-queues would restore what is deleted below.
-        amqp::topology_guard care{broker, topology};
+        amqp::topology_guard guard{broker, topology};
         for (const auto& name : slices::all_modules())
-            care.mark_disabled(name, !slices::is_enabled(name));
+            guard.mark_disabled(name, !slices::is_enabled(name));
     }
     amqp::declare_topology(broker, topology);
     amqp::topology_guard(broker, topology).delete_queues(disabled_topology());
@@ -74,12 +74,12 @@ void apply_topology(amqp::settings broker)
 
 slices::module_set modules_at_broker(const amqp::settings& broker, const slices::module_set& configured)
 {
-    amqp::topology_guard care{broker, {}};
+    amqp::topology_guard guard{broker, {}};
     slices::module_set out;
     for (const auto& name : slices::all_modules())
-        if (!care.is_marked_disabled(name) &&
+        if (!guard.is_marked_disabled(name) &&
             (configured.contains(name) ||
-                !care.existing_queues(slices::topology_of(slices::find(name))).empty()))
+                !guard.existing_queues(slices::topology_of(slices::find(name))).empty()))
             out.insert(name);
     return slices::with_required(out);
 }

@@ -38,10 +38,10 @@ slices::module_set current_modules(setting_values all)
     return out;
 }
 
-void require_no_dependants(const slices::module_set& kept, const slices::module_set& removed)
+void require_no_dependants(const slices::module_set& remaining, const slices::module_set& removed)
 {
     for (const auto& name : removed) {
-        auto dependants = kept;
+        auto dependants = remaining;
         std::erase_if(dependants,
             [&](const std::string& other) { return !slices::with_required({other}).contains(name); });
         if (!dependants.empty())
@@ -56,11 +56,11 @@ int change_modules(const slices::module_set& added, const slices::module_set& re
     const bool has_file = !read_settings_file().empty();
     lock_settings_file();
     auto all = has_file ? read_settings_file() : environment_settings();
-    auto wanted = current_modules(all);
-    wanted.insert(added.begin(), added.end());
-    std::erase_if(wanted, [&](const std::string& name) { return removed.contains(name); });
-    require_no_dependants(wanted, removed);
-    const auto setting = all["MODULES"] == "all" && removed.empty() ? "all" : modules_setting(wanted);
+    auto new_modules = current_modules(all);
+    new_modules.insert(added.begin(), added.end());
+    std::erase_if(new_modules, [&](const std::string& name) { return removed.contains(name); });
+    require_no_dependants(new_modules, removed);
+    const auto setting = all["MODULES"] == "all" && removed.empty() ? "all" : modules_setting(new_modules);
     all["MODULES"] = setting;
     enable_configured_modules(all);
     require_migratable(all);
@@ -90,18 +90,18 @@ int change_modules(const slices::module_set& added, const slices::module_set& re
 
 slices::module_set parse_module_names(std::string text)
 {
-    const auto known = slices::all_modules();
+    const auto available = slices::all_modules();
     std::ranges::replace(text, ',', ' ');
     std::istringstream names(text);
     slices::module_set out;
     for (std::string name; names >> name;) {
         if (name == "all")
-            out = known;
-        else if (known.contains(name))
+            out = available;
+        else if (available.contains(name))
             out.insert(name);
         else
             throw usage_error(
-                fmt::format("'{}' is not a module; the modules are {}", name, fmt::join(known, ", ")));
+                fmt::format("'{}' is not a module; the modules are {}", name, fmt::join(available, ", ")));
     }
     return out;
 }

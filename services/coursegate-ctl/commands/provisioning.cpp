@@ -64,8 +64,8 @@ login login_from_setting(const setting_values& all, const std::string& name)
 // Runs a program that changes a server of this machine. Throws with the program's output if it fails.
 void run_or_throw(const std::vector<std::string>& argv, const std::string& input)
 {
-    if (const auto done = run_program(argv, input); done.code != 0)
-        throw std::runtime_error(fmt::format("{} failed: {}", fmt::join(argv, " "), done.output));
+    if (const auto result = run_program(argv, input); result.code != 0)
+        throw std::runtime_error(fmt::format("{} failed: {}", fmt::join(argv, " "), result.output));
 }
 
 bool is_local_url(const std::string& url)
@@ -111,8 +111,9 @@ void create_broker_users(const setting_values& all)
     if (!is_broker_local(all)) {
         if (error.empty())
             return;
-        if (const auto own = broker_login_error(all, "AMQP_URL", "coursegate-ctl"); !own.empty())
-            throw std::runtime_error("AMQP_URL: " + own);
+        if (const auto login_error = broker_login_error(all, "AMQP_URL", "coursegate-ctl");
+            !login_error.empty())
+            throw std::runtime_error("AMQP_URL: " + login_error);
         throw std::runtime_error(fmt::format(
             "{}\n"
             "The broker users must be created first. Save the output of `coursegate-ctl definitions` to "
@@ -124,10 +125,10 @@ void create_broker_users(const setting_values& all)
     const auto definitions =
         broker_definitions(prefix, login_from_setting(all, "AMQP_URL"), daemons, vhost).dump();
     if (error.empty()) { // the users exist, but a new version may need rights for new events
-        if (const auto done =
+        if (const auto result =
                 run_program({"rabbitmqctl", "-q", "import_definitions", "/dev/stdin"}, definitions);
-            done.code != 0)
-            fmt::print("broker: could not update user permissions: {}\n", done.output);
+            result.code != 0)
+            fmt::print("broker: could not update user permissions: {}\n", result.output);
         return;
     }
     run_or_throw({"rabbitmqctl", "-q", "await_startup", "--timeout", "60"}, {});
@@ -154,11 +155,11 @@ std::string prometheus_targets(const setting_values& all)
     return targets.dump(1) + "\n";
 }
 
-std::string database_login_error(const setting_values& own, const std::string& service)
+std::string database_login_error(const setting_values& values, const std::string& service)
 {
-    auto env = environment_of(own);
+    auto env = environment_of(values);
     try {
-        const db::session works{runtime::read_database_settings(env, service)};
+        const db::session test_connection{runtime::read_database_settings(env, service)};
         return {};
     }
     catch (const std::exception& error) {
@@ -168,12 +169,12 @@ std::string database_login_error(const setting_values& own, const std::string& s
 
 std::string broker_login_error(const setting_values& all, const std::string& name, const std::string& service)
 {
-    setting_values own{{"AMQP_URL", all.at(name)}};
+    setting_values values{{"AMQP_URL", all.at(name)}};
     if (const auto authority = all.find("AMQP_CA_FILE"); authority != all.end())
-        own.insert(*authority);
-    auto env = environment_of(own);
+        values.insert(*authority);
+    auto env = environment_of(values);
     try {
-        const amqp::inspector works{runtime::read_broker_settings(env, service)};
+        const amqp::inspector test_connection{runtime::read_broker_settings(env, service)};
         return {};
     }
     catch (const std::exception& error) {
@@ -219,7 +220,7 @@ std::map<std::string, std::vector<std::string>> settings_by_daemon()
 
 bool is_known_setting(const std::string& name)
 {
-    const auto is = [&](const std::string& known) { return name == known || name == known + "_FILE"; };
+    const auto is = [&](const std::string& setting) { return name == setting || name == setting + "_FILE"; };
     if (is_removed_setting(name) || std::ranges::any_of(operators_settings, is))
         return true;
     for (const auto& daemon : scalable_daemons) // further instances keep their ports after scaling down
@@ -227,10 +228,11 @@ bool is_known_setting(const std::string& name)
             return true;
     auto programs = all_daemon_names();
     programs.insert(programs.end(), {"origin", "edge"}); // of the package coursegate-media
-    std::erase_if(programs, [](const auto& one) { return !std::filesystem::exists(daemon_path(one)); });
+    std::erase_if(
+        programs, [](const auto& program) { return !std::filesystem::exists(daemon_path(program)); });
     for (const auto& daemon : programs)
-        for (const auto& one : cached_declared_settings(daemon))
-            if (is(one) || is(one + "_" + daemon_setting_suffix(daemon)))
+        for (const auto& setting : cached_declared_settings(daemon))
+            if (is(setting) || is(setting + "_" + daemon_setting_suffix(daemon)))
                 return true;
     return false;
 }
@@ -240,9 +242,9 @@ std::vector<std::string> validate_settings(const setting_values& all)
     auto joined = all;
     build_daemon_lists(joined, enabled_daemon_names());
     std::vector<std::string> out;
-    for (const auto& [daemon, asked] : settings_by_daemon()) {
+    for (const auto& [daemon, declared_names] : settings_by_daemon()) {
         std::istringstream errors(
-            daemon_config_errors(daemon, select_daemon_settings(daemon, asked, joined)));
+            daemon_config_errors(daemon, select_daemon_settings(daemon, declared_names, joined)));
         for (std::string line; std::getline(errors, line);)
             if (std::find(out.begin(), out.end(), line) == out.end())
                 out.push_back(line);
@@ -366,17 +368,17 @@ bool restart_daemons()
         return false;
     }
     const std::vector<std::string> gateway{"systemctl", "try-restart", "coursegate@web-gateway.service"};
-    std::vector<std::string> others{"systemctl", "try-restart", "coursegate@keep-queues.service"};
+    std::vector<std::string> command_line{"systemctl", "try-restart", "coursegate@keep-queues.service"};
     for (const auto& daemon : all_daemon_names()) // a disabled module's unit stops, and skips its start
         if (daemon != "web-gateway")
-            others.push_back("coursegate@" + daemon + ".service");
+            command_line.push_back("coursegate@" + daemon + ".service");
     for (const auto& daemon : scalable_daemons)
-        others.push_back("coursegate@" + daemon + "-*.service");
+        command_line.push_back("coursegate@" + daemon + "-*.service");
     run_program({"systemctl", "daemon-reload"});       // the number of instances may have changed
     constexpr std::chrono::minutes restart_timeout{5}; // a unit has two minutes to stop
     // The gateway goes first, because the other daemons' pages rely on what it sends.
     run_program(gateway, {}, restart_timeout);
-    run_program(others, {}, restart_timeout);
+    run_program(command_line, {}, restart_timeout);
     if (are_daemons_started())
         run_program({"systemctl", "start", "coursegate.target"}); // starts daemons that are new in the target
     return true;

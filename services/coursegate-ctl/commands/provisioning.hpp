@@ -45,7 +45,7 @@ void remove_logins(const std::string& daemon);
 runtime::environment environment_of(const setting_values& all);
 
 // Why a daemon can't log in; empty if it can.
-std::string database_login_error(const setting_values& own, const std::string& service);
+std::string database_login_error(const setting_values& values, const std::string& service);
 // `name`: AMQP_URL, or AMQP_URL_BILLING.
 std::string broker_login_error(
     const setting_values& all, const std::string& name, const std::string& service);

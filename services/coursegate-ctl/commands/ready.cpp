@@ -34,8 +34,8 @@ int run_ready(runtime::environment& env, const std::vector<std::string>& argv)
     env.throw_if_errors();
 
     const std::string mark = args.value("--mark");
-    std::error_code no_mark;
-    const bool was_ready = std::filesystem::remove(mark, no_mark);
+    std::error_code remove_error;
+    const bool was_ready = std::filesystem::remove(mark, remove_error);
     const auto end = std::chrono::steady_clock::now() + watch;
     json_api daemon{fmt::format("http://127.0.0.1:{}", port), {}, {}, response_timeout};
     try {

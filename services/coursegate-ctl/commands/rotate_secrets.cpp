@@ -55,13 +55,14 @@ setting_values require_file_setting(const char* secret)
 void require_daemon_logins(const setting_values& all, const std::string& name)
 {
     for (const auto& daemon : enabled_daemon_names()) {
-        const auto own = name + "_" + daemon_setting_suffix(daemon);
-        if (!all.contains(own))
+        const auto daemon_setting = name + "_" + daemon_setting_suffix(daemon);
+        if (!all.contains(daemon_setting))
             continue;
-        const auto error = name == "AMQP_URL" ? broker_login_error(all, own, daemon)
-                                              : database_login_error({{name, all.at(own)}}, daemon);
+        const auto error = name == "AMQP_URL"
+                               ? broker_login_error(all, daemon_setting, daemon)
+                               : database_login_error({{name, all.at(daemon_setting)}}, daemon);
         if (!error.empty())
-            throw std::runtime_error(own + ": " + error);
+            throw std::runtime_error(daemon_setting + ": " + error);
     }
 }
 
@@ -89,8 +90,8 @@ void require_rotatable_logins(const setting_values& all, bool makes_roles, bool 
         require_daemon_logins(all, "DATABASE_URL");
     if (!makes_broker_users)
         require_daemon_logins(all, "AMQP_URL");
-    else if (const auto done = run_program({"rabbitmqctl", "-q", "await_startup"}); done.code != 0)
-        throw std::runtime_error("rabbitmqctl cannot manage the broker: " + done.output);
+    else if (const auto result = run_program({"rabbitmqctl", "-q", "await_startup"}); result.code != 0)
+        throw std::runtime_error("rabbitmqctl cannot manage the broker: " + result.output);
 }
 
 void wait_for_reencryption(db::session& owner, const std::string& list)
@@ -119,12 +120,12 @@ void back_up_new_key(bool is_dry_run)
     const auto script = daemon_path("backup");
     if (::access(script.c_str(), F_OK) != 0)
         return;
-    const auto done = run_program(
+    const auto result = run_program(
         {script, is_dry_run ? "--check-if-configured" : "--if-configured"}, {}, std::chrono::hours(12));
-    if (done.code != 0)
+    if (result.code != 0)
         throw std::runtime_error(fmt::format(
             "{}the new key could not be backed up, so it is not in use yet; repair the backups, then run this command again",
-            done.output));
+            result.output));
 }
 
 // Restarts the daemons if they are systemd units. Otherwise it tells the operator to restart them, and
@@ -174,7 +175,7 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& a
     db::session session{owner};
     const auto settings = require_file_setting("SECRET_KEY");
     auto list = settings.at("SECRET_KEY");
-    auto fresh = settings.contains(new_key_setting) ? settings.at(new_key_setting) : std::string();
+    auto new_key = settings.contains(new_key_setting) ? settings.at(new_key_setting) : std::string();
     require_matching_key(session, list);
     require_database_rights(owner, {}, {});
     require_restartable_daemons(settings);
@@ -191,27 +192,27 @@ int run_rotate_keys(runtime::environment& env, const std::vector<std::string>& a
         return 0;
     }
 
-    if (fresh.empty()) {
-        fresh = base::to_base64(base::random_bytes(32));
-        list += "," + fresh;
-        update_settings_file({{"SECRET_KEY", list}, {new_key_setting, fresh}});
+    if (new_key.empty()) {
+        new_key = base::to_base64(base::random_bytes(32));
+        list += "," + new_key;
+        update_settings_file({{"SECRET_KEY", list}, {new_key_setting, new_key}});
         if (!try_restart_daemons(args, false))
             return 0;
     }
     else if (has_systemd_units()) { // the last run may have stopped just before the restart
         restart_daemons();
     }
-    if (!list.starts_with(fresh)) {
+    if (!list.starts_with(new_key)) {
         back_up_new_key(false);
-        auto others = "," + list + ","; // a restore may have added another key meanwhile
-        others.erase(others.find("," + fresh + ","), fresh.size() + 1);
-        list = fresh + others.substr(0, others.size() - 1);
+        auto other_keys = "," + list + ","; // a restore may have added another key meanwhile
+        other_keys.erase(other_keys.find("," + new_key + ","), new_key.size() + 1);
+        list = new_key + other_keys.substr(0, other_keys.size() - 1);
         update_settings_file({{"SECRET_KEY", list}});
         if (!try_restart_daemons(args, false))
             return 0;
     }
     wait_for_reencryption(session, list);
-    update_settings_file({{"SECRET_KEY", fresh}, {new_key_setting, ""}});
+    update_settings_file({{"SECRET_KEY", new_key}, {new_key_setting, ""}});
     if (!args.has("--json"))
         fmt::print("the old key is no longer in use and was removed from {}\n", settings_path());
     try_restart_daemons(args, true);
@@ -226,7 +227,7 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
     env.throw_if_errors();
     auto all = require_file_setting("ADMIN_API_TOKEN");
     enable_configured_modules(all);
-    setting_values fresh;
+    setting_values new_settings;
     const bool makes_broker_users = is_broker_local(all);
     if (!makes_broker_users)
         fmt::print(stderr,
@@ -247,16 +248,16 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
             continue;
         if (name.starts_with("DATABASE_URL_") || name.starts_with("AMQP_URL_")) {
             if (const auto now = parse_login(base::secret{value}); now.has_value())
-                fresh[name] = url_with_login(value, now->user, generate_password());
+                new_settings[name] = url_with_login(value, now->user, generate_password());
         }
         else if (name.starts_with("GATEWAY_TOKEN_"))
-            fresh[name] = generate_password();
+            new_settings[name] = generate_password();
         else if (value == all.at("ADMIN_API_TOKEN")) // coursegate-ctl's own GATEWAY_TOKEN, too
-            fresh[name] = token;
+            new_settings[name] = token;
     }
     if (args.has("--dry-run")) {
         auto names = nlohmann::json::array();
-        for (const auto& [name, value] : fresh)
+        for (const auto& [name, value] : new_settings)
             names.push_back(name);
         if (args.has("--json"))
             fmt::print("{}\n", nlohmann::json{{"dry_run", true}, {"settings", names}}.dump(2));
@@ -266,17 +267,17 @@ int run_rotate_logins(runtime::environment& env, const std::vector<std::string>&
         return 0;
     }
     require_upgraded(all);
-    for (const auto& [name, value] : fresh)
+    for (const auto& [name, value] : new_settings)
         all[name] = value;
     {
         const auto quiet = args.has("--json") ? std::make_unique<stdout_redirect>() : nullptr;
         prepare_servers(all);
     }
-    update_settings_file(fresh);
+    update_settings_file(new_settings);
     if (!args.has("--json"))
         fmt::print(
             "{} logins and tokens rotated; update your API clients with the new ADMIN_API_TOKEN from {}\n",
-            fresh.size(), settings_path());
+            new_settings.size(), settings_path());
     try_restart_daemons(args, true);
     return 0;
 }

@@ -33,18 +33,18 @@ void require_connections(const setting_values& all)
 std::string systemctl(std::vector<std::string> words)
 {
     words.insert(words.begin(), "systemctl");
-    const auto done = run_program(words, {}, 5min); // a unit has two minutes to stop
-    if (done.code != 0)
-        throw std::runtime_error(fmt::format("{} failed: {}", fmt::join(words, " "), done.output));
-    return done.output;
+    const auto result = run_program(words, {}, 5min); // a unit has two minutes to stop
+    if (result.code != 0)
+        throw std::runtime_error(fmt::format("{} failed: {}", fmt::join(words, " "), result.output));
+    return result.output;
 }
 
-void stop_surplus_units(const std::string& daemon, const std::vector<std::string>& wanted)
+void stop_surplus_units(const std::string& daemon, const std::vector<std::string>& units_to_keep)
 {
     std::istringstream units(systemctl({"show", "--property=Id", "--value", "coursegate@" + daemon + "-*"}));
     for (std::string unit; units >> unit;)
         if (std::ranges::none_of(
-                wanted, [&](const auto& name) { return unit == "coursegate@" + name + ".service"; }))
+                units_to_keep, [&](const auto& name) { return unit == "coursegate@" + name + ".service"; }))
             systemctl({"stop", unit});
 }
 

@@ -19,7 +19,7 @@
 namespace coursegate::ctl {
 namespace {
 
-constexpr auto raise_the_limit = "raise the limit, or enable fewer modules";
+constexpr auto raise_limit_advice = "raise the limit, or enable fewer modules";
 
 std::vector<database_client> database_clients()
 {
@@ -52,12 +52,12 @@ void shrink_pools(setting_values& all, int instances)
 // taken to run when any other does.
 int running_daemons(const amqp::settings& broker)
 {
-    amqp::topology firsts;
+    amqp::topology first_queues;
     for (const auto& slice : slices::enabled_slices())
         if (!slice.queues.empty())
-            firsts.queues.push_back(slice.queues.front());
-    const int consumers = amqp::consumer_count(broker, firsts);
-    const auto without_queue = static_cast<int>(enabled_daemon_names().size() - firsts.queues.size());
+            first_queues.queues.push_back(slice.queues.front());
+    const int consumers = amqp::consumer_count(broker, first_queues);
+    const auto without_queue = static_cast<int>(enabled_daemon_names().size() - first_queues.queues.size());
     return consumers == 0 ? 0 : consumers + without_queue;
 }
 
@@ -84,7 +84,7 @@ limits_report check_database_limits(const setting_values& all, int instances)
         const auto size = largest_fitting_pool(all, database_clients(), instances, limit);
         out.shortage = comparison;
         out.fix = size ? fmt::format("set DATABASE_CONNECTIONS={}, and restart the daemons", *size)
-                       : raise_the_limit;
+                       : raise_limit_advice;
     }
     if (is_pooled)
         out.notes.push_back(
@@ -106,7 +106,7 @@ limits_report check_broker_limits(const setting_values& all, connection_probe pr
     const int connections = broker_connections_needed(daemons, instances);
 
     limits_report out;
-    out.fix = raise_the_limit;
+    out.fix = raise_limit_advice;
     out.notes.push_back(fmt::format("{} queues and up to {} connections are needed", queues, connections));
     if (is_login_shared(all, broker_logins))
         out.notes.emplace_back("the daemons share one user, so they are not isolated: a compromised daemon "
@@ -115,12 +115,13 @@ limits_report check_broker_limits(const setting_values& all, connection_probe pr
         out.shortage = fmt::format("{} queues are needed, and {} are allowed", queues, allowed);
         return out;
     }
-    const int held = broker_connections_held(running_daemons(broker));
-    if (held > 0 && probe == connection_probe::unless_daemons_run) {
+    const int held_connections = broker_connections_held(running_daemons(broker));
+    if (held_connections > 0 && probe == connection_probe::unless_daemons_run) {
         out.notes.emplace_back("the connection limit is not tested while daemons are connected");
         return out;
     }
-    if (const int allowed = held + amqp::available_connections(broker, connections - held);
+    if (const int allowed =
+            held_connections + amqp::available_connections(broker, connections - held_connections);
         allowed < connections)
         out.shortage =
             fmt::format("up to {} connections are needed, and {} are allowed", connections, allowed);

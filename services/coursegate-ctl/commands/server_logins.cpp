@@ -32,8 +32,8 @@ bool can_log_in(const setting_values& all, const std::string& setting)
 }
 
 // A working login shows that the operator creates them, so one that fails must not cost the isolation.
-void share_unless_any_works(
-    setting_values& all, const login_settings& server, const std::function<bool(const std::string&)>& works)
+void share_unless_any_works(setting_values& all, const login_settings& server,
+    const std::function<bool(const std::string&)>& can_log_in)
 {
     std::vector<std::string> generated;
     for (const auto& daemon : enabled_daemon_names()) {
@@ -41,7 +41,7 @@ void share_unless_any_works(
         const auto url = setting_or_empty(all, name);
         if (url.empty() || have_same_user(url, all.at(server.owner)))
             continue;
-        if (works(name))
+        if (can_log_in(name))
             return;
         if (is_generated_login(url))
             generated.push_back(name);
@@ -87,11 +87,11 @@ void share_logins_where_needed(setting_values& all)
     if (is_database_reachable(all) && !can_create_database_logins(all))
         share_unless_any_works(
             all, database_logins, [&](const std::string& name) { return can_log_in(all, name); });
-    const auto works = [&](const std::string& name) {
+    const auto can_log_in = [&](const std::string& name) {
         return broker_login_error(all, name, "coursegate-ctl").empty();
     };
-    if (works(broker_logins.owner) && !can_create_broker_logins(all))
-        share_unless_any_works(all, broker_logins, works);
+    if (can_log_in(broker_logins.owner) && !can_create_broker_logins(all))
+        share_unless_any_works(all, broker_logins, can_log_in);
 }
 
 void require_usable_daemon_urls(const setting_values& all)
@@ -101,15 +101,15 @@ void require_usable_daemon_urls(const setting_values& all)
     for (const auto& daemon : enabled_daemon_names()) {
         const auto name = database_logins.of(daemon);
         const auto url = setting_or_empty(all, name);
-        const auto own = parse_login(base::secret{url});
-        if (!own.has_value() || url == owner.url.expose())
+        const auto parsed_login = parse_login(base::secret{url});
+        if (!parsed_login.has_value() || url == owner.url.expose())
             continue;
-        const bool exists = std::ranges::count(allowed.roles, own->user) > 0;
+        const bool exists = std::ranges::count(allowed.roles, parsed_login->user) > 0;
         if (!can_log_in(all, name) && !exists && !allowed.can_create_roles)
             throw std::runtime_error(fmt::format(
                 "{0}: the role {1} does not exist, and the database owner lacks CREATEROLE. Create a role at "
                 "your provider, and pass its URL to coursegate-ctl setup --set {0}=URL",
-                name, own->user));
+                name, parsed_login->user));
     }
 }
 

@@ -31,23 +31,23 @@ void add_container_settings(setting_values& all)
     if (!owner.has_value())
         throw std::runtime_error("MIGRATE_DATABASE_URL: " + owner.error().detail);
     all["POSTGRES_PASSWORD"] = owner->password.expose();
-    std::erase_if(all, [](const auto& one) { // the deployment's files set these
-        return one.first.starts_with("ADMIN_PORT_") || one.first.starts_with("INTERNAL_PORT_") ||
-               one.first == "GATEWAY_URL" || one.first == "GATEWAY_TOKEN";
+    std::erase_if(all, [](const auto& setting) { // the deployment's files set these
+        return setting.first.starts_with("ADMIN_PORT_") || setting.first.starts_with("INTERNAL_PORT_") ||
+               setting.first == "GATEWAY_URL" || setting.first == "GATEWAY_TOKEN";
     });
 }
 
 // The lines that the environment lacks for deploy/kubernetes/.env. kustomize would keep quotes, so they have none.
 std::string render_missing_kubernetes_env()
 {
-    const auto given = environment_settings();
-    auto all = given;
+    const auto environment = environment_settings();
+    auto all = environment;
     add_container_settings(all);
-    if (given.contains("MIGRATE_DATABASE_URL"))
+    if (environment.contains("MIGRATE_DATABASE_URL"))
         all.erase("POSTGRES_PASSWORD"); // it only serves to create the database
     std::string out;
     for (const auto& [name, value] : all)
-        if (!given.contains(name))
+        if (!environment.contains(name))
             out += fmt::format("{}={}\n", name, value);
     return out;
 }

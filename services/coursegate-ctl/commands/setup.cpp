@@ -59,7 +59,7 @@ std::string validate_bot_token(setting_values& all)
 }
 
 // Sends a test email, the only proof that delivery works.
-std::string send_test_email(const setting_values& all, const std::string& to)
+std::string send_test_email(const setting_values& all, const std::string& recipient)
 {
     auto env = environment_of(all);
     const auto server = runtime::read_mail_settings(env, all.at("APP_URL"), "emails");
@@ -67,14 +67,14 @@ std::string send_test_email(const setting_values& all, const std::string& to)
     if (!server)
         return {};
     mail::email_message email;
-    email.to = to.empty() ? server->from : to;
+    email.to = recipient.empty() ? server->from : recipient;
     email.subject = "Coursegate";
     email.text = "Email delivery from " + all.at("APP_URL") + " works.\n";
     email.id = base::to_hex(base::random_bytes(12));
     email.at = base::now();
     const auto sent = mail::send(*server, email);
     if (sent.outcome != mail::outcome::accepted)
-        return "SMTP_URL: " + sent.why;
+        return "SMTP_URL: " + sent.reason;
     fmt::print("test email sent to {}\n", email.to);
     return {};
 }
@@ -162,11 +162,11 @@ bool has_all_keys(const std::string& list, const std::string& before)
     return true;
 }
 
-setting_values parse_assignments(const std::vector<std::string>& given)
+setting_values parse_assignments(const std::vector<std::string>& assignments)
 {
     setting_values out;
-    for (const auto& one : given) {
-        const auto parsed = parse_settings(one);
+    for (const auto& assignment : assignments) {
+        const auto parsed = parse_settings(assignment);
         if (parsed.size() != 1)
             throw usage_error("--set requires NAME=VALUE");
         out.insert_or_assign(parsed.begin()->first, parsed.begin()->second);
@@ -174,9 +174,9 @@ setting_values parse_assignments(const std::vector<std::string>& given)
     return out;
 }
 
-void apply_overrides(setting_values& all, const setting_values& given)
+void apply_overrides(setting_values& all, const setting_values& overrides)
 {
-    for (const auto& [name, value] : given) {
+    for (const auto& [name, value] : overrides) {
         if (!is_known_setting(name))
             throw usage_error("unknown setting " + name);
         if (name == "SECRET_KEY" && !has_all_keys(value, all[name]))
@@ -222,21 +222,21 @@ bool is_responding(json_api& gateway)
 std::unique_ptr<temporary_daemon> ensure_gateway_running(
     json_api& gateway, const setting_values& all, bool runs)
 {
-    const auto its_start = std::chrono::steady_clock::now() + startup_timeout;
-    while (runs && !is_responding(gateway) && std::chrono::steady_clock::now() < its_start)
+    const auto startup_deadline = std::chrono::steady_clock::now() + startup_timeout;
+    while (runs && !is_responding(gateway) && std::chrono::steady_clock::now() < startup_deadline)
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     if (is_responding(gateway))
         return nullptr;
-    auto own = settings_for("web-gateway", all);
-    own["LOG_LEVEL"] = "error"; // its log would interrupt our questions
-    auto ours = std::make_unique<temporary_daemon>("web-gateway", own);
+    auto gateway_settings = settings_for("web-gateway", all);
+    gateway_settings["LOG_LEVEL"] = "error"; // its log would interrupt our questions
+    auto temporary_gateway = std::make_unique<temporary_daemon>("web-gateway", gateway_settings);
     const auto ends_at = std::chrono::steady_clock::now() + startup_timeout;
     while (!is_responding(gateway)) {
-        if (!ours->is_running() || std::chrono::steady_clock::now() > ends_at)
+        if (!temporary_gateway->is_running() || std::chrono::steady_clock::now() > ends_at)
             throw std::runtime_error("web-gateway failed to start with these settings");
         std::this_thread::sleep_for(std::chrono::milliseconds(100));
     }
-    return ours;
+    return temporary_gateway;
 }
 
 // Throws runtime_error with the errors that Stepik and Boomstream find in the keys.
@@ -249,14 +249,14 @@ void connect_course(json_api& gateway, const std::string& course, setting_values
         if (!keys[name].empty())
             body[member] = keys[name];
     const auto path = "/v1/courses/" + base::percent_encode(course);
-    const auto tried = gateway.post(path + "/key-checks", body);
+    const auto key_check = gateway.post(path + "/key-checks", body);
     std::string errors;
-    for (const auto& error : tried["problems"])
+    for (const auto& error : key_check["problems"])
         errors += "\n  " + error["sentence"].get<std::string>();
-    if (!tried["is_valid"].get<bool>())
+    if (!key_check["is_valid"].get<bool>())
         throw std::runtime_error("course " + course + " is not connected:" + errors);
     gateway.put(path, body);
-    fmt::print("course {} is connected: {}{}\n", course, tried["title"].get<std::string>(), errors);
+    fmt::print("course {} is connected: {}{}\n", course, key_check["title"].get<std::string>(), errors);
 }
 
 void ask_for_course(json_api& gateway)
@@ -299,21 +299,21 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
         {std::pair{"--database", "MIGRATE_DATABASE_URL"}, {"--broker", "AMQP_URL"}})
         if (args.has(flag))
             change_server_url(all, name, args.value(flag));
-    const auto given = parse_assignments(args.values("--set"));
-    for (const auto& [name, value] : given) // a daemon's list of settings may depend on it: TELEGRAM_BOTS
+    const auto overrides = parse_assignments(args.values("--set"));
+    for (const auto& [name, value] : overrides) // a daemon's list of settings may depend on it: TELEGRAM_BOTS
         ::setenv(name.c_str(), value.c_str(), 1);
     runtime::environment
         env; // read again, so that the bot's token is checked through a proxy given with --set
     http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.throw_if_errors();
-    apply_overrides(all, given);
+    apply_overrides(all, overrides);
     warn_of_removed_settings(all);
     all["MODULES"] = with_required_modules(args.value("--modules", all["MODULES"]));
     if (all["APP_URL"].empty())
         all["APP_URL"] = "http://127.0.0.1:8080";
     auto admin = args.value("--admin");
-    const bool asks = ::isatty(STDIN_FILENO) != 0 && !args.has("--yes");
-    if (asks)
+    const bool is_interactive = ::isatty(STDIN_FILENO) != 0 && !args.has("--yes");
+    if (is_interactive)
         ask_for_site(all, admin);
     else
         for (const auto& error :
@@ -327,7 +327,7 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
     if (all["APP_URL"].starts_with("https://") && all["TRUSTED_PROXIES"].empty())
         all["TRUSTED_PROXIES"] = "127.0.0.1";
 
-    if (asks && !args.has("--modules"))
+    if (is_interactive && !args.has("--modules"))
         ask_for_modules(all["MODULES"]);
     enable_configured_modules(all);
     complete_settings(all, args.has("--separate-logins"));
@@ -340,10 +340,10 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
         are_daemons_started() && restart_daemons(); // apply these settings before any account is created
 
     json_api gateway{all.at("GATEWAY_URL"), base::secret{all.at("GATEWAY_TOKEN")}};
-    const auto ours = ensure_gateway_running(gateway, all, runs);
+    const auto temporary_gateway = ensure_gateway_running(gateway, all, runs);
     if (args.has("--course"))
         connect_course(gateway, args.value("--course"), environment_settings());
-    else if (asks)
+    else if (is_interactive)
         ask_for_course(gateway);
     if (!admin.empty()) {
         auto saved_env = environment_of(all);

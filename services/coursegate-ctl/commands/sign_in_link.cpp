@@ -15,16 +15,16 @@ int run_sign_in_link(runtime::environment& env, const std::vector<std::string>& 
     const auto token = env.secret("GATEWAY_TOKEN", "token for the gateway API");
     env.throw_if_errors();
     json_api gateway{url, token};
-    const auto made = gateway.post(
+    const auto link = gateway.post(
         "/v1/sign-in-links", {{"user", resolve_user(gateway, args.positional()[0], match_mode::exact)},
                                  {"reason", "coursegate-ctl link"}, {"dry_run", args.has("--dry-run")}});
     if (args.has("--json"))
-        fmt::print("{}\n", made.dump(2));
+        fmt::print("{}\n", link.dump(2));
     else if (args.has("--dry-run"))
-        print_changes(made);
+        print_changes(link);
     else
         fmt::print("{}\n",
-            made["url"].is_null() ? url + made["path"].get<std::string>() : made["url"].get<std::string>());
+            link["url"].is_null() ? url + link["path"].get<std::string>() : link["url"].get<std::string>());
     return 0;
 }
 

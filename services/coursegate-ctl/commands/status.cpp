@@ -102,8 +102,8 @@ void print_status(const nlohmann::json& status)
     if (const auto& old = status["sealed_by_old_keys"]; old.is_number())
         fmt::print(
             "secrets encrypted with an old key (not the first in SECRET_KEY): {}\n", old.get<std::int64_t>());
-    if (const auto away = status["broker"].get<std::string>(); !away.empty())
-        fmt::print("NOT OK: could not inspect the broker: {}\n", away);
+    if (const auto broker_error = status["broker"].get<std::string>(); !broker_error.empty())
+        fmt::print("NOT OK: could not inspect the broker: {}\n", broker_error);
     for (const auto& f : status["problems"])
         fmt::print("NOT OK: {}\n", f["what"].get<std::string>());
     for (const auto& part : status["broken"])
@@ -184,8 +184,8 @@ int run_status(runtime::environment& env, const std::vector<std::string>& argv)
     state["modules"] = slices::enabled_modules();
     state["sealed_by_old_keys"] = nullptr;
     if (!keys.expose().empty()) {
-        const auto boxes = count_encrypted_secrets(session, std::string(keys.expose()));
-        state["sealed_by_old_keys"] = boxes.with_old_key + boxes.undecryptable;
+        const auto secrets = count_encrypted_secrets(session, std::string(keys.expose()));
+        state["sealed_by_old_keys"] = secrets.with_old_key + secrets.undecryptable;
     }
     for (const auto* const list : {"instances", "queues", "missing", "missed"})
         state[list] = nlohmann::json::array();

@@ -19,13 +19,13 @@ struct trace_step
 {
     base::time_point at{};
     std::string daemon;
-    std::string what;
+    std::string description;
 };
 
-std::optional<base::time_point> timestamp_field(const nlohmann::json& of, const char* name)
+std::optional<base::time_point> timestamp_field(const nlohmann::json& object, const char* name)
 {
-    const auto found = of.find(name);
-    if (found == of.end() || !found->is_string())
+    const auto found = object.find(name);
+    if (found == object.end() || !found->is_string())
         return std::nullopt;
     const auto parsed = base::parse_iso8601(found->get_ref<const std::string&>());
     return parsed.has_value() ? std::optional(*parsed) : std::nullopt;
@@ -39,10 +39,10 @@ std::string format_time_of_day(base::time_point time)
 }
 
 // Whether the entry matches --course and --lesson, as far as they are given.
-bool matches_filter(const arguments& args, const nlohmann::json& one)
+bool matches_filter(const arguments& args, const nlohmann::json& record)
 {
-    return (!args.has("--course") || one["course_id"] == args.number("--course", 0, 1)) &&
-           (!args.has("--lesson") || one["lesson_id"] == args.number("--lesson", 0, 1));
+    return (!args.has("--course") || record["course_id"] == args.number("--course", 0, 1)) &&
+           (!args.has("--lesson") || record["lesson_id"] == args.number("--lesson", 0, 1));
 }
 
 bool awaits_boomstream(courses::grant_state state)
@@ -62,9 +62,9 @@ bool awaits_boomstream(courses::grant_state state)
 std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlohmann::json& events)
 {
     std::vector<trace_step> out;
-    const auto add = [&](const char* clock, const char* daemon, std::string what) {
+    const auto add = [&](const char* clock, const char* daemon, std::string description) {
         if (const auto at = timestamp_field(grant, clock))
-            out.push_back({*at, daemon, std::move(what)});
+            out.push_back({*at, daemon, std::move(description)});
     };
     add("earliest_passed_at", "stepik-sync", "synced progress: not passed yet");
     add("seen_at", "stepik-sync", "synced progress: lesson passed");
@@ -84,13 +84,14 @@ std::vector<trace_step> build_trace_steps(const nlohmann::json& grant, const nlo
             text("provider_reason").empty() ? "waiting for Boomstream"
                                             : text("state") + ": " + text("provider_reason")});
     for (const auto& event : events) {
-        const auto what = event.value("action", std::string()), why = event.value("reason", std::string());
-        const bool is_notification = what == "notification_sent";
+        const auto action = event.value("action", std::string()),
+                   reason = event.value("reason", std::string());
+        const bool is_notification = action == "notification_sent";
         if (const auto at = timestamp_field(event, "at"))
             out.push_back({*at, is_notification ? "telegram-bot" : "web-gateway",
-                is_notification ? "notified the student"
-                : why.empty()   ? "received " + what
-                                : "received " + what + ": " + why});
+                is_notification  ? "notified the student"
+                : reason.empty() ? "received " + action
+                                 : "received " + action + ": " + reason});
     }
     std::stable_sort(
         out.begin(), out.end(), [](const trace_step& a, const trace_step& b) { return a.at < b.at; });
@@ -126,8 +127,8 @@ int run_trace(runtime::environment& env, const std::vector<std::string>& argv)
         fmt::print(stderr, "no matching passed lesson or grant; run `coursegate-ctl why` for details\n");
         return 1;
     }
-    const auto is_of_it = [&](const nlohmann::json& one) {
-        return one["course_id"] == subject["course_id"] && one["lesson_id"] == subject["lesson_id"];
+    const auto is_same_lesson = [&](const nlohmann::json& record) {
+        return record["course_id"] == subject["course_id"] && record["lesson_id"] == subject["lesson_id"];
     };
     // One notification may cover several lessons, and names none.
     const auto confirmed = timestamp_field(grant, "confirmed_at");
@@ -136,7 +137,7 @@ int run_trace(runtime::environment& env, const std::vector<std::string>& argv)
                          const bool is_notification = event["action"] == "notification_sent" && confirmed &&
                                                       timestamp_field(event, "at") >= confirmed &&
                                                       event["course_id"] == subject["course_id"];
-                         return !is_of_it(event) && !is_notification;
+                         return !is_same_lesson(event) && !is_notification;
                      }),
         events.end());
     if (args.has("--json")) {
@@ -154,7 +155,8 @@ int run_trace(runtime::environment& env, const std::vector<std::string>& argv)
         fmt::gmtime(std::chrono::system_clock::to_time_t(from)));
     for (const auto& s : steps)
         fmt::print("{}  {:>+9} ms  {:<16}  {}\n", format_time_of_day(s.at),
-            std::chrono::duration_cast<std::chrono::milliseconds>(s.at - from).count(), s.daemon, s.what);
+            std::chrono::duration_cast<std::chrono::milliseconds>(s.at - from).count(), s.daemon,
+            s.description);
     return 0;
 }
 

@@ -9,10 +9,10 @@ namespace {
 
 // "lesson_passed.v1" from the body's dataschema (urn:coursegate:event:lesson_passed:v1): the broker does not
 // report the routing key of an inspected message. Empty if the message is not one of our events.
-std::string routing_key_of(const amqp::dead_letter& letter)
+std::string routing_key_of(const amqp::dead_letter& message)
 {
     constexpr std::string_view schema = "urn:coursegate:event:";
-    const auto body = nlohmann::json::parse(letter.body, nullptr, false);
+    const auto body = nlohmann::json::parse(message.body, nullptr, false);
     const auto found = body.is_object() ? body.find("dataschema") : body.end();
     if (found == body.end() || !found->is_string())
         return {};
@@ -30,12 +30,12 @@ std::string routing_key_of(const amqp::dead_letter& letter)
 std::map<std::string, int> count_undelivered_events(
     const std::vector<amqp::dead_letter>& unrouted, const amqp::topology& topology)
 {
-    std::set<std::string> listened_to;
+    std::set<std::string> bound_keys;
     for (const auto& q : topology.queues)
-        listened_to.insert(q.bindings.begin(), q.bindings.end());
+        bound_keys.insert(q.bindings.begin(), q.bindings.end());
     std::map<std::string, int> out;
     for (const auto& m : unrouted)
-        if (const auto key = routing_key_of(m); listened_to.contains(key))
+        if (const auto key = routing_key_of(m); bound_keys.contains(key))
             ++out[key];
     return out;
 }

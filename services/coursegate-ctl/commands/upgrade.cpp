@@ -30,10 +30,10 @@
 namespace coursegate::ctl {
 namespace {
 
-void print_list(const std::string& what, const std::vector<std::string>& list)
+void print_list(const std::string& heading, const std::vector<std::string>& list)
 {
     if (!list.empty())
-        fmt::print("{}:\n  {}\n", what, fmt::join(list, "\n  "));
+        fmt::print("{}:\n  {}\n", heading, fmt::join(list, "\n  "));
 }
 
 // Empty if the daemon does not run.

@@ -17,31 +17,31 @@ int run_watch(runtime::environment& env, const std::vector<std::string>& argv)
     env.throw_if_errors();
     json_api api{gateway, token};
     json_api follower{gateway, token};
-    auto left = args.number("--count", std::numeric_limits<std::int64_t>::max(), 1);
+    auto remaining = args.number("--count", std::numeric_limits<std::int64_t>::max(), 1);
     const auto max_wait = std::chrono::seconds(args.number("--seconds", 365LL * 24 * 3600, 1));
     std::string path = "/v1/grants/stream?types=grant_issued,grant_failed,grant_revoked";
     if (args.has("--course"))
         path += fmt::format("&course={}", args.number("--course", 0));
 
-    display_names known;
+    display_names names;
     follower.follow_stream(path, max_wait, [&](const std::string& type, const nlohmann::json& data) {
         const auto user = data.value("user_id", std::string{});
-        if (!user.empty() && !known.students.contains(user)) {
+        if (!user.empty() && !names.students.contains(user)) {
             try {
-                known.students[user] = api.get("/v1/users/" + user).value("email", user);
+                names.students[user] = api.get("/v1/users/" + user).value("email", user);
             }
             catch (const call_failed&) {
-                known.students[user] = user; // show the id rather than lose the line
+                names.students[user] = user; // show the id rather than lose the line
             }
         }
         if (type == "grant_issued")
-            fmt::print("{}\n", format_grant_line(data, known, std::nullopt));
+            fmt::print("{}\n", format_grant_line(data, names, std::nullopt));
         else
-            fmt::print("{:<22} lesson {} {}: {}\n", known.students[user],
+            fmt::print("{:<22} lesson {} {}: {}\n", names.students[user],
                 data.value("lesson_id", std::int64_t{0}), type == "grant_failed" ? "FAILED" : "revoked",
                 data.value("reason", std::string{}));
         std::fflush(stdout);
-        return --left > 0;
+        return --remaining > 0;
     });
     return 0;
 }

@@ -10,7 +10,8 @@ constexpr int default_pool_size = 4; // as in runtime::read_database_settings()
 constexpr int max_pool_size = 64;
 constexpr int command_database_connections = 2; // the owner's session, and the test of a login
 constexpr int broker_connections_per_process = 2;
-constexpr int brief_broker_connections = 5; // three for a command, and two for daemons that inspect queues
+constexpr int short_lived_broker_connections =
+    5; // three for a command, and two for daemons that inspect queues
 
 int pool_size(const setting_values& all, const std::string& name, int fallback)
 {
@@ -23,12 +24,12 @@ int database_connections_needed(
     const setting_values& all, const std::vector<database_client>& daemons, int instances)
 {
     const int common = pool_size(all, pool_setting, default_pool_size);
-    int each = 0;
-    for (const auto& one : daemons) {
-        const int size = pool_size(all, pool_setting + "_" + daemon_setting_suffix(one.daemon), common);
-        each += instance_count(all, one.daemon) * (size + one.extra_connections(size));
+    int per_deployment = 0;
+    for (const auto& client : daemons) {
+        const int size = pool_size(all, pool_setting + "_" + daemon_setting_suffix(client.daemon), common);
+        per_deployment += instance_count(all, client.daemon) * (size + client.extra_connections(size));
     }
-    return instances * each + command_database_connections;
+    return instances * per_deployment + command_database_connections;
 }
 
 std::optional<int> largest_fitting_pool(
@@ -49,7 +50,7 @@ int broker_connections_held(int daemons)
 
 int broker_connections_needed(int daemons, int instances)
 {
-    return instances * broker_connections_held(daemons) + brief_broker_connections;
+    return instances * broker_connections_held(daemons) + short_lived_broker_connections;
 }
 
 bool is_connection_limit_error(std::string_view message)

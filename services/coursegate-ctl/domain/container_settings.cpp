@@ -12,7 +12,7 @@ namespace {
 constexpr int first_internal_port = 9201;
 constexpr std::size_t min_token_secret_size = 32;
 
-bool is_given(setting_values& all, const std::string& name)
+bool has_value_for(setting_values& all, const std::string& name)
 {
     return !all[name].empty() || !all[name + "_FILE"].empty();
 }
@@ -20,53 +20,53 @@ bool is_given(setting_values& all, const std::string& name)
 } // namespace
 
 setting_values derive_container_settings(
-    setting_values given, const std::map<std::string, std::vector<std::string>>& asked)
+    setting_values values, const std::map<std::string, std::vector<std::string>>& declared_by_daemon)
 {
     const auto add = [&](const std::string& name, const std::string& value) {
-        if (!is_given(given, name))
-            given[name] = value;
+        if (!has_value_for(values, name))
+            values[name] = value;
     };
     const auto add_token = [&](const std::string& name) {
-        add(name, base::to_hex(base::hmac_sha256(given["TOKEN_SECRET"], name)));
+        add(name, base::to_hex(base::hmac_sha256(values["TOKEN_SECRET"], name)));
     };
-    add("APP_URL", given["RENDER_EXTERNAL_URL"]); // nobody knows it before Render has created the service
+    add("APP_URL", values["RENDER_EXTERNAL_URL"]); // nobody knows it before Render has created the service
     add("PORT", "8080");
-    add("HOST_WEB_GATEWAY", given["HOST"].empty() ? "0.0.0.0" : given["HOST"]);
-    given["HOST"] = "127.0.0.1";
+    add("HOST_WEB_GATEWAY", values["HOST"].empty() ? "0.0.0.0" : values["HOST"]);
+    values["HOST"] = "127.0.0.1";
     add("TELEGRAM_WEBHOOK_PORT", "0"); // its default may be PORT
     add("DATABASE_CONNECTIONS", "2");  // during a redeploy, two containers share the database's limit
     add("MAX_CONNECTIONS", "2000");    // all daemons share 512 MB
-    add("MIGRATE_DATABASE_URL", given["DATABASE_URL"]);
+    add("MIGRATE_DATABASE_URL", values["DATABASE_URL"]);
     add_token("ADMIN_API_TOKEN");
-    add("GATEWAY_TOKEN", given["ADMIN_API_TOKEN"]);
-    add("GATEWAY_URL", "http://127.0.0.1:" + given["PORT"]);
+    add("GATEWAY_TOKEN", values["ADMIN_API_TOKEN"]);
+    add("GATEWAY_URL", "http://127.0.0.1:" + values["PORT"]);
 
     int port = first_internal_port;
-    for (const auto& [daemon, names] : asked)
+    for (const auto& [daemon, names] : declared_by_daemon)
         for (const auto& name : names) {
-            const auto own = name + "_" + daemon_setting_suffix(daemon);
+            const auto daemon_setting = name + "_" + daemon_setting_suffix(daemon);
             if (name == "DATABASE_URL" || name == "AMQP_URL")
-                add(own, given[name]);
+                add(daemon_setting, values[name]);
             else if (name == "GATEWAY_TOKEN")
-                add_token(own);
+                add_token(daemon_setting);
             else if (name == "ADMIN_PORT" || name == "INTERNAL_PORT") {
-                if (std::to_string(port) == given["PORT"])
+                if (std::to_string(port) == values["PORT"])
                     ++port;
-                add(own, std::to_string(port++));
+                add(daemon_setting, std::to_string(port++));
             }
         }
-    std::erase_if(given, [](const auto& one) { return one.second.empty(); });
-    return given;
+    std::erase_if(values, [](const auto& setting) { return setting.second.empty(); });
+    return values;
 }
 
 std::vector<std::string> container_setting_errors(setting_values all, const std::vector<std::string>& daemons)
 {
     std::vector<std::string> out;
     for (const std::string name : {"DATABASE_URL", "AMQP_URL", "APP_URL"})
-        if (!is_given(all, name))
+        if (!has_value_for(all, name))
             out.push_back(name + " is missing");
     for (const std::string name : {"SECRET_KEY", "TOKEN_SECRET"})
-        if (!is_given(all, name))
+        if (!has_value_for(all, name))
             out.push_back(name + " is missing: generate it once with `openssl rand -base64 32`");
     if (const auto& secret = all["TOKEN_SECRET"]; !secret.empty()) {
         if (secret.size() < min_token_secret_size)

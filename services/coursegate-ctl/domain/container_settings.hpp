@@ -10,11 +10,11 @@
 
 namespace coursegate::ctl {
 
-// `given` with each daemon's logins, token and ports, and with the settings of coursegate-ctl. Tokens are
+// `values` with each daemon's logins, token and ports, and with the settings of coursegate-ctl. Tokens are
 // derived from TOKEN_SECRET. Given values stay, but HOST applies to web-gateway only. `requested`: the names that
 // each enabled daemon reads.
 setting_values derive_container_settings(
-    setting_values given, const std::map<std::string, std::vector<std::string>>& asked);
+    setting_values values, const std::map<std::string, std::vector<std::string>>& declared_by_daemon);
 
 // Why one container cannot run `daemons` with these settings, beyond what the daemons check themselves. Each
 // error begins with the name of a setting.

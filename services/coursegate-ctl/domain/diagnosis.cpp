@@ -25,12 +25,12 @@ void diagnosis::begin(const std::string& part)
 
 void diagnosis::add(finding found)
 {
-    const bool is_consequence = waits_for(found.needs);
+    const bool is_consequence = skip_if_broken(found.needs);
     broken_.insert(found.breaks.begin(), found.breaks.end()); // a consequence has consequences, too
     if (is_consequence)
         return;
-    std::ranges::replace(found.what, '\n', ' ');
-    found.what.erase(found.what.find_last_not_of(". ") + 1);
+    std::ranges::replace(found.message, '\n', ' ');
+    found.message.erase(found.message.find_last_not_of(". ") + 1);
     parts_[current_].findings.push_back(std::move(found));
 }
 
@@ -44,7 +44,7 @@ void diagnosis::skip(std::string reason)
     parts_[current_].skip_reason = std::move(reason);
 }
 
-bool diagnosis::waits_for(const components& needs)
+bool diagnosis::skip_if_broken(const components& needs)
 {
     const auto cause = std::ranges::find_first_of(needs, broken_);
     if (cause == needs.end())

@@ -12,7 +12,7 @@ using components = std::set<std::string>;
 
 struct finding
 {
-    std::string what;
+    std::string message;
     std::string fix;         // a command or a manual step
     std::string page;        // of the runbook
     components needs{};      // if one of these is broken, the finding is only its consequence
@@ -47,7 +47,7 @@ public:
     void note(std::string line);
     void skip(std::string reason);
     // Whether one of these is broken. The part is then skipped, unless it has findings of its own.
-    bool waits_for(const components& needs);
+    bool skip_if_broken(const components& needs);
 
     const std::vector<checked_part>& parts() const { return parts_; }
     bool is_ok() const; // warnings do not count

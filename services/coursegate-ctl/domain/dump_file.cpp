@@ -19,9 +19,9 @@ std::string format_trailer(std::int64_t lines, const std::string& digest)
     return fmt::format(R"({}{},"sha256":"{}"}})", trailer_prefix, lines, digest);
 }
 
-void check_openssl(int done)
+void check_openssl(int result)
 {
-    if (done != 1)
+    if (result != 1)
         throw std::runtime_error("OpenSSL failed: SHA-256");
 }
 

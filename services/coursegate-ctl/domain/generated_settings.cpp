@@ -24,10 +24,10 @@ std::string next_unassigned_port(const setting_values& all, const std::string& n
 {
     int port = first;
     for (const auto& [other, value] : all) {
-        int taken = 0;
-        std::from_chars(value.data(), value.data() + value.size(), taken);
+        int used_port = 0;
+        std::from_chars(value.data(), value.data() + value.size(), used_port);
         if (other.starts_with(name + "_"))
-            port = std::max(port, taken + 1);
+            port = std::max(port, used_port + 1);
     }
     return std::to_string(port);
 }
@@ -52,11 +52,11 @@ std::string url_with_login(std::string_view url, std::string_view user, std::str
     std::string out;
     while (!url.empty()) {
         const auto end = std::min(url.find(','), url.size());
-        const auto one = url.substr(0, end);
+        const auto address = url.substr(0, end);
         url.remove_prefix(std::min(end + 1, url.size()));
-        const auto parts = base::split_connection_url(one);
+        const auto parts = base::split_connection_url(address);
         out += (out.empty() ? "" : ",");
-        out += one.substr(0, parts.root.size() - parts.authority.size());
+        out += address.substr(0, parts.root.size() - parts.authority.size());
         out.append(user).append(":").append(password).append("@");
         out.append(parts.host_and_port).append(parts.rest);
     }
@@ -72,10 +72,10 @@ void change_server_url(setting_values& all, const std::string& name, const std::
     for (auto& [other, value] : all) {
         if (!other.starts_with(daemons) || other.ends_with("_FILE") || hosts_in(value) != hosts_in(before))
             continue;
-        const std::string_view one = std::string_view(value).substr(0, value.find(','));
+        const std::string_view first_url = std::string_view(value).substr(0, value.find(','));
         if (have_same_user(value, before))
             value = url;
-        else if (const auto parts = base::split_connection_url(one); !parts.password.empty())
+        else if (const auto parts = base::split_connection_url(first_url); !parts.password.empty())
             value = url_with_login(url, parts.user, parts.password);
     }
 }
@@ -103,27 +103,28 @@ std::string validate_site_url(std::string_view site)
                : "the site URL must look like https://learn.example.org: sign-in requires HTTPS";
 }
 
-std::vector<std::string> generate_missing_settings(
-    setting_values& all, const std::map<std::string, std::vector<std::string>>& asked, const servers& at)
+std::vector<std::string> generate_missing_settings(setting_values& all,
+    const std::map<std::string, std::vector<std::string>>& declared_by_daemon, const servers& server_urls)
 {
-    std::vector<std::string> made;
+    std::vector<std::string> generated;
     const auto add = [&](const std::string& name, const auto& make) {
         if (!all[name].empty() || !all[name + "_FILE"].empty())
             return;
         all[name] = make();
-        made.push_back(name);
+        generated.push_back(name);
     };
     add("SECRET_KEY", [] { return base::to_base64(base::random_bytes(32)); });
     add("MIGRATE_DATABASE_URL", [&] {
         return url_with_login(
-            "postgresql://" + at.database + "/coursegate", "coursegate", generate_password());
+            "postgresql://" + server_urls.database + "/coursegate", "coursegate", generate_password());
     });
-    add("AMQP_URL",
-        [&] { return url_with_login("amqp://" + at.broker, "coursegate_admin", generate_password()); });
+    add("AMQP_URL", [&] {
+        return url_with_login("amqp://" + server_urls.broker, "coursegate_admin", generate_password());
+    });
     add("ADMIN_API_TOKEN", generate_password);
     add("GATEWAY_TOKEN", [&] { return all["ADMIN_API_TOKEN"]; });
     add("GATEWAY_URL", [&] { return "http://127.0.0.1:" + (all["PORT"].empty() ? "8080" : all["PORT"]); });
-    for (const auto& [daemon, names] : asked) {
+    for (const auto& [daemon, names] : declared_by_daemon) {
         auto role = "coursegate_" + daemon;
         std::replace(role.begin(), role.end(), '-', '_');
         const auto login_at = [&](const login_settings& server) {
@@ -131,13 +132,13 @@ std::vector<std::string> generate_missing_settings(
             return is_login_shared(all, server) ? owner : url_with_login(owner, role, generate_password());
         };
         for (const auto& name : names) {
-            const auto own = name + "_" + daemon_setting_suffix(daemon);
+            const auto daemon_setting = name + "_" + daemon_setting_suffix(daemon);
             if (name == "DATABASE_URL")
-                add(own, [&] { return login_at(database_logins); });
+                add(daemon_setting, [&] { return login_at(database_logins); });
             else if (name == "AMQP_URL")
-                add(own, [&] { return login_at(broker_logins); });
+                add(daemon_setting, [&] { return login_at(broker_logins); });
             else if (name == "GATEWAY_TOKEN")
-                add(own, generate_password);
+                add(daemon_setting, generate_password);
             else if (name == "MEDIA_TOKEN")
                 add(name, generate_password);
             else if (name == "ADMIN_PORT")
@@ -145,11 +146,11 @@ std::vector<std::string> generate_missing_settings(
                     add(name + "_" + daemon_setting_suffix(instance),
                         [&] { return next_unassigned_port(all, name, first_admin_port); });
             else if (name == "INTERNAL_PORT")
-                add(own, [&] { return next_unassigned_port(all, name, first_inner_port); });
+                add(daemon_setting, [&] { return next_unassigned_port(all, name, first_inner_port); });
         }
     }
-    std::erase_if(all, [](const auto& one) { return one.second.empty(); });
-    return made;
+    std::erase_if(all, [](const auto& setting) { return setting.second.empty(); });
+    return generated;
 }
 
 } // namespace coursegate::ctl

@@ -36,7 +36,8 @@ struct servers
 // Adds what is missing in `all` and changes nothing that is there. `requested`: the names that each daemon reads. Returns the
 // names that are new. Where daemons share the owner's login, new daemons share it, too.
 std::vector<std::string> generate_missing_settings(setting_values& all,
-    const std::map<std::string, std::vector<std::string>>& asked, const servers& at = {});
+    const std::map<std::string, std::vector<std::string>>& declared_by_daemon,
+    const servers& server_urls = {});
 
 // Random hexadecimal digits, which are safe in a URL.
 std::string generate_password();

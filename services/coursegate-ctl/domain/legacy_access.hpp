@@ -16,10 +16,10 @@ struct legacy_password
 
 struct legacy_access
 {
-    std::string last_day{};  // empty: there is no end, or its day is unknown
-    std::string why_ended{}; // empty: it has not ended
+    std::string last_day{};   // empty: there is no end, or its day is unknown
+    std::string end_reason{}; // empty: it has not ended
 
-    bool is_limited() const { return !last_day.empty() || !why_ended.empty(); }
+    bool is_limited() const { return !last_day.empty() || !end_reason.empty(); }
     bool outlasts(const legacy_access& other) const;
 };
 

@@ -44,16 +44,16 @@ bool is_generated(std::string_view name)
 
 bool needs_no_quoting(char c)
 {
-    constexpr std::string_view others = "_-+.,:/@%=";
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || others.find(c) != others.npos;
+    constexpr std::string_view punctuation = "_-+.,:/@%=";
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || punctuation.find(c) != punctuation.npos;
 }
 
 bool is_valid_name(std::string_view text)
 {
-    const auto fits = [](unsigned char c) {
+    const auto is_allowed = [](unsigned char c) {
         return std::isupper(c) != 0 || std::isdigit(c) != 0 || c == '_';
     };
-    return !text.empty() && std::all_of(text.begin(), text.end(), fits);
+    return !text.empty() && std::all_of(text.begin(), text.end(), is_allowed);
 }
 
 // systemd and shells agree on double quotes with a backslash before these.
@@ -143,7 +143,7 @@ setting_values parse_settings(std::string_view text)
 std::string render_settings_file(const setting_values& values, const std::vector<setting_group>& more)
 {
     auto rest = values;
-    std::erase_if(rest, [](const auto& one) { return one.second.empty(); });
+    std::erase_if(rest, [](const auto& setting) { return setting.second.empty(); });
     const auto take_line = [&](const std::string& name) {
         const auto setting = rest.extract(name);
         return setting ? name + "=" + quote_value(name, setting.mapped()) + "\n" : std::string();
@@ -157,11 +157,11 @@ std::string render_settings_file(const setting_values& values, const std::vector
                 out += lines.empty() ? "#" + name + "=\n" : lines;
             }
         }
-    std::string others;
+    std::string other_settings;
     std::string generated;
     for (const auto& [name, value] : values)
-        (is_generated(name) ? generated : others) += take_line(name);
-    out += "\n# Your other settings.\n" + others;
+        (is_generated(name) ? generated : other_settings) += take_line(name);
+    out += "\n# Your other settings.\n" + other_settings;
     if (!generated.empty())
         out +=
             "\n# Generated logins, tokens and ports. Keep a copy of SECRET_KEY: it decrypts the stored API keys.\n" +
@@ -209,15 +209,15 @@ std::string update_settings_text(std::string_view text, setting_values changes)
 }
 
 setting_values select_daemon_settings(
-    std::string_view daemon, const std::vector<std::string>& asked, const setting_values& all)
+    std::string_view daemon, const std::vector<std::string>& declared_names, const setting_values& all)
 {
     const auto suffix = "_" + daemon_setting_suffix(daemon);
     setting_values out;
-    for (const auto& name : asked) {
+    for (const auto& name : declared_names) {
         const auto take = [&](const std::string& from) {
-            for (const auto* const ending : {"", "_FILE"})
-                if (auto value = setting_or_empty(all, from + ending); !value.empty())
-                    out.insert_or_assign(name + ending, std::move(value));
+            for (const auto* const file_suffix : {"", "_FILE"})
+                if (auto value = setting_or_empty(all, from + file_suffix); !value.empty())
+                    out.insert_or_assign(name + file_suffix, std::move(value));
         };
         const auto before = out.size();
         take(name + suffix);

@@ -42,7 +42,7 @@ std::string update_settings_text(std::string_view text, setting_values changes);
 // The settings that `daemon` is started with: only those that it asks for, and its own value in preference to
 // the common one.
 setting_values select_daemon_settings(
-    std::string_view daemon, const std::vector<std::string>& asked, const setting_values& all);
+    std::string_view daemon, const std::vector<std::string>& declared_names, const setting_values& all);
 
 // Builds DAEMON_TOKENS and DAEMON_URLS, which web-gateway reads, from the daemons' own tokens and ports. A
 // value that is already set stays.

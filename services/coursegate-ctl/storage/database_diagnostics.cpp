@@ -61,10 +61,10 @@ server_state read_server_state(db::session& owner)
         out.connections = db::get<int>(row, "connections");
         out.max_connections = db::get<int>(row, "most");
         const std::chrono::duration<double> after = base::now().time_since_epoch();
-        const auto there = db::get<double>(row, "clock"); // a slow response is not clock drift
-        out.clock_ahead = there - std::max(before.count(), std::min(there, after.count()));
-        for (const auto& one : tx.exec(read_locks))
-            out.locks.push_back(db::get<std::string>(one, "fault"));
+        const auto server_time = db::get<double>(row, "clock"); // a slow response is not clock drift
+        out.clock_ahead = server_time - std::max(before.count(), std::min(server_time, after.count()));
+        for (const auto& lock : tx.exec(read_locks))
+            out.locks.push_back(db::get<std::string>(lock, "fault"));
         return out;
     });
 }

@@ -20,8 +20,8 @@ secret_counts count_encrypted_secrets(db::session& owner, const std::string& key
         out.all += found.mapped();
         out.with_old_key += is_first ? 0 : found.mapped();
     }
-    for (const auto& [mark, boxes] : by_mark)
-        out.undecryptable += boxes;
+    for (const auto& [mark, ciphertext_count] : by_mark)
+        out.undecryptable += ciphertext_count;
     out.all += out.undecryptable;
     return out;
 }

@@ -58,19 +58,19 @@ void require_modules_of(const nlohmann::json& head)
 // The migrations of this version that the dump had applied.
 std::vector<db::migration> migrations_applied_in_dump(const nlohmann::json& head)
 {
-    std::set<std::pair<std::string, std::string>> had; // "schema/name" and the file's hash
+    std::set<std::pair<std::string, std::string>> dumped_migrations; // "schema/name" and the file's hash
     for (const auto& [schema, files] : head.at("migrations").items())
         for (const auto& [name, hash] : files.items())
-            had.emplace(schema + "/" + name, hash.get<std::string>());
+            dumped_migrations.emplace(schema + "/" + name, hash.get<std::string>());
     auto out = slices::migrations();
     std::erase_if(out, [&](const auto& m) {
-        return had.erase({m.schema + "/" + m.name, base::to_hex(base::sha256(m.sql))}) == 0;
+        return dumped_migrations.erase({m.schema + "/" + m.name, base::to_hex(base::sha256(m.sql))}) == 0;
     });
-    if (!had.empty())
+    if (!dumped_migrations.empty())
         throw std::runtime_error(fmt::format(
             "migration {} in the dump differs or is missing in this version: load the dump with the version "
             "that created it",
-            had.begin()->first));
+            dumped_migrations.begin()->first));
     return out;
 }
 
@@ -80,8 +80,8 @@ void require_dump_keys(const base::keyring& keys, const nlohmann::json& head)
 {
     for (const auto& key : head.at("keys")) {
         const auto id = key.get<std::string>();
-        const auto box = "\x01" + base::from_base64(id).value() + std::string(28, '\0');
-        if (keys.decrypt({}, box).error().code == base::errc::unknown_key)
+        const auto ciphertext = "\x01" + base::from_base64(id).value() + std::string(28, '\0');
+        if (keys.decrypt({}, ciphertext).error().code == base::errc::unknown_key)
             throw std::runtime_error(fmt::format(
                 "the dump contains secrets encrypted with key {}: append that key to SECRET_KEY", id));
     }
@@ -97,9 +97,9 @@ void require_unused_database(db::transaction& tx, const std::vector<std::string>
         throw std::runtime_error(fmt::format("the database is in use by: {}. Stop the daemons first", names));
     if (replaces || std::find(schemas.begin(), schemas.end(), "accounts") == schemas.end())
         return;
-    const auto there = tx.exec(count_people)[0];
-    const auto people = db::get<std::int64_t>(there, "people");
-    const auto courses = db::get<std::int64_t>(there, "courses");
+    const auto counts = tx.exec(count_people)[0];
+    const auto people = db::get<std::int64_t>(counts, "people");
+    const auto courses = db::get<std::int64_t>(counts, "courses");
     if (people + courses > 0)
         throw std::runtime_error(fmt::format(
             "this database has {} users and {} courses: use --replace to overwrite them", people, courses));
@@ -228,9 +228,9 @@ try {
         require_modules_of(head);
         const auto migrations = migrations_applied_in_dump(head);
         require_dump_keys(keys, head);
-        const auto there = migrated_schemas(tx);
-        require_unused_database(tx, there, order.replaces);
-        for (const auto& schema : there)
+        const auto existing_schemas = migrated_schemas(tx);
+        require_unused_database(tx, existing_schemas, order.replaces);
+        for (const auto& schema : existing_schemas)
             tx.exec_script(fmt::format("drop schema {} cascade", schema));
         db::migrate(tx, migrations);
         const auto rows = fill_tables(tx, file, order.on_progress);

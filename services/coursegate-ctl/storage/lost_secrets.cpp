@@ -93,7 +93,7 @@ std::vector<discarded_secrets> apply_discard_rules(db::transaction& tx, const st
     const auto prefixes = key_prefixes(keys);
     std::vector<discarded_secrets> out;
     for (const auto& slice : slices::all())
-        for (const auto& column : slice.boxes) {
+        for (const auto& column : slice.encrypted_columns) {
             const auto& rule = discard_rule_of(column);
             const auto lost = lost_condition(column, prefixes);
             const auto count = count_rows(tx, column.table, lost);
@@ -104,9 +104,9 @@ std::vector<discarded_secrets> apply_discard_rules(db::transaction& tx, const st
             tx.exec_script("set local search_path = " + slice.search_path());
             tx.exec_script(fmt::format(fmt::runtime(rule.sql), fmt::arg("table", column.table),
                 fmt::arg("column", column.column), fmt::arg("lost", lost)));
-            if (const auto same = std::ranges::find(out, rule.name, &discarded_secrets::name);
-                same != out.end())
-                same->count += count;
+            if (const auto existing = std::ranges::find(out, rule.name, &discarded_secrets::name);
+                existing != out.end())
+                existing->count += count;
             else
                 out.push_back({std::string(rule.name), std::string(rule.effect), count});
         }
@@ -136,7 +136,7 @@ void require_matching_key(db::session& owner, const std::string& keys)
     const auto prefixes = key_prefixes(keys);
     owner.transact([&](db::transaction& tx) {
         for (const auto& slice : slices::all())
-            for (const auto& c : slice.boxes)
+            for (const auto& c : slice.encrypted_columns)
                 if (c.table.ends_with(".lookup_key") &&
                     count_rows(tx, c.table, lost_condition(c, prefixes)) > 0)
                     throw std::runtime_error(

@@ -22,7 +22,8 @@ constexpr db::statement read_large_rows{
 std::string build_dump_header(db::transaction& tx, const std::vector<std::string>& schemas)
 {
     std::string keys, migrations;
-    for (const auto& [mark, boxes] : slices::count_encrypted_by_key(tx)) // a version, then the key's id
+    for (const auto& [mark, ciphertext_count] :
+        slices::count_encrypted_by_key(tx)) // a version, then the key's id
         keys += fmt::format("{}\"{}\"", keys.empty() ? "" : ",", base::to_base64(mark.substr(1)));
     for (const auto& schema : schemas) {
         const auto names = fmt::format(
@@ -57,10 +58,10 @@ std::int64_t write_dump(db::session& owner, std::ostream& out, const progress_ca
                             "(select {} from {} t order by {}) r",
                     table.columns, table.name, table.sorting));
             const auto& read = table.has_bytes ? read_large_rows : read_rows;
-            for (auto some = tx.exec(read); !some.empty() && out; some = tx.exec(read)) {
-                for (const auto& r : some)
+            for (auto batch = tx.exec(read); !batch.empty() && out; batch = tx.exec(read)) {
+                for (const auto& r : batch)
                     file.line(fmt::format(R"(["{}",{}])", table.name, r[0].c_str()));
-                rows += some.size();
+                rows += batch.size();
                 if (on_progress)
                     on_progress(rows);
             }

@@ -35,10 +35,10 @@ std::string usage_error_of(const std::vector<std::string>& argv)
 
 amqp::dead_letter unrouted_event(const std::string& schema)
 {
-    amqp::dead_letter m;
-    m.type = "lesson_passed";
-    m.body = schema.empty() ? "no event" : R"({"dataschema": ")" + schema + "\"}";
-    return m;
+    amqp::dead_letter message;
+    message.type = "lesson_passed";
+    message.body = schema.empty() ? "no event" : R"({"dataschema": ")" + schema + "\"}";
+    return message;
 }
 
 } // namespace
@@ -108,27 +108,27 @@ TEST_CASE("a queue is found by any of its names")
 
 TEST_CASE("a dead letter shows our reason, or else the broker's")
 {
-    amqp::dead_letter m;
-    CHECK(m.reason() == "unknown");
-    m.headers["x-first-death-reason"] = "delivery_limit";
-    CHECK(m.reason() == "broker: delivery_limit");
-    m.headers["x-reason"] = "attempts ran out";
-    CHECK(m.reason() == "attempts ran out");
+    amqp::dead_letter message;
+    CHECK(message.reason() == "unknown");
+    message.headers["x-first-death-reason"] = "delivery_limit";
+    CHECK(message.reason() == "broker: delivery_limit");
+    message.headers["x-reason"] = "attempts ran out";
+    CHECK(message.reason() == "attempts ran out");
 }
 
 TEST_CASE("an undelivered event is distinguished from one without subscribers")
 {
-    amqp::topology t;
-    t.queues.resize(2);
-    t.queues[0].bindings = {"lesson_passed.v1", "grant_issued.v1"};
-    t.queues[1].bindings = {"lesson_passed.v1"};
+    amqp::topology topology;
+    topology.queues.resize(2);
+    topology.queues[0].bindings = {"lesson_passed.v1", "grant_issued.v1"};
+    topology.queues[1].bindings = {"lesson_passed.v1"};
     const auto missed = count_undelivered_events(
         {unrouted_event("urn:coursegate:event:lesson_passed:v1"),
             unrouted_event("urn:coursegate:event:lesson_passed:v2"),
             unrouted_event("urn:coursegate:event:course_closed:v1"),
             unrouted_event("urn:other:lesson_passed:v1"),
             unrouted_event("urn:coursegate:event:lesson_passed:v1"), unrouted_event("")},
-        t);
+        topology);
     CHECK(missed == std::map<std::string, int>{{"lesson_passed.v1", 2}});
 }
 
@@ -145,11 +145,11 @@ TEST_CASE("a demo that is run again enrols other students")
 
 TEST_CASE("a usage line says what a command takes")
 {
-    const auto u =
+    const auto usage =
         parse_usage("grants unlock USER LESSON --message-to-student TEXT [--course ID] [--limit N] [--yes]");
-    CHECK(u.name == "grants unlock");
+    CHECK(usage.name == "grants unlock");
     std::string all;
-    for (const auto& w : u.args)
+    for (const auto& w : usage.args)
         all += w.field + (w.flag.empty() ? "" : " by " + w.flag) + (w.is_required ? "!" : "") +
                (w.is_switch ? "?" : "") + ", ";
     CHECK(
@@ -181,11 +181,11 @@ TEST_CASE("--help leaves out the commands for programs, which still run")
 
 TEST_CASE("--help names what a command takes")
 {
-    for (const auto& c : all_commands()) {
-        CHECK(c.usage.starts_with(c.name));
-        if (c.name == "dead-letters")
-            CHECK(c.usage.find("dead-letters show QUEUE [--limit N]") != std::string::npos);
-        if (c.name == "demo")
-            CHECK(c.usage.find("--once") == std::string::npos);
+    for (const auto& command : all_commands()) {
+        CHECK(command.usage.starts_with(command.name));
+        if (command.name == "dead-letters")
+            CHECK(command.usage.find("dead-letters show QUEUE [--limit N]") != std::string::npos);
+        if (command.name == "demo")
+            CHECK(command.usage.find("--once") == std::string::npos);
     }
 }

@@ -22,9 +22,9 @@ struct rights
 {
     nlohmann::json permissions, topics;
 
-    bool is_allowed(const char* what, const std::string& resource) const
+    bool is_allowed(const char* permission, const std::string& resource) const
     {
-        return std::regex_search(resource, std::regex(permissions.at(what).get<std::string>()));
+        return std::regex_search(resource, std::regex(permissions.at(permission).get<std::string>()));
     }
     bool may_publish(const std::string& key) const
     {
@@ -53,11 +53,11 @@ TEST_CASE("each daemon has its own broker user, and only the administrator has m
     std::map<std::string, login> daemons;
     for (const auto& slice : slices::all())
         daemons.emplace(slice.service, make_login(slice.role()));
-    const auto d = broker_definitions("coursegate", make_login("admin"), daemons);
-    CHECK(d["users"].size() == slices::all().size() + 1);
-    CHECK(d["permissions"].size() == d["users"].size());
-    CHECK(d["topic_permissions"].size() == 2 * slices::all().size());
-    for (const auto& u : d["users"]) {
+    const auto definitions = broker_definitions("coursegate", make_login("admin"), daemons);
+    CHECK(definitions["users"].size() == slices::all().size() + 1);
+    CHECK(definitions["permissions"].size() == definitions["users"].size());
+    CHECK(definitions["topic_permissions"].size() == 2 * slices::all().size());
+    for (const auto& u : definitions["users"]) {
         CHECK(u["tags"] == (u["name"] == "admin" ? "administrator" : ""));
         CHECK(u["password"] == "pw-" + u["name"].get<std::string>());
     }
@@ -70,51 +70,52 @@ TEST_CASE("a daemon's broker user may use its own queues and publish its own eve
     std::map<std::string, login> daemons;
     for (const auto& slice : slices::all())
         daemons.emplace(slice.service, make_login(slice.role()));
-    const auto d = broker_definitions(prefix, make_login("admin"), daemons);
+    const auto definitions = broker_definitions(prefix, make_login("admin"), daemons);
     for (const auto& slice : slices::all()) {
         INFO(slice.service << " with prefix " << prefix);
-        const auto r = rights_of(d, slice.role());
-        CHECK(r.topics["exchange"] == prefix + ".events");
+        const auto rights = rights_of(definitions, slice.role());
+        CHECK(rights.topics["exchange"] == prefix + ".events");
         for (const auto& other : slices::all()) {
             const bool own = other.service == slice.service;
             for (const auto& q : other.queues)
                 for (const auto* more : {"", ".dead", ".retry.1s"}) {
                     const auto name = prefix + "." + q.name + more;
-                    CHECK_FALSE(r.is_allowed("configure", name));
-                    CHECK(r.is_allowed("write", name) == (slice.service == "monitor"));
+                    CHECK_FALSE(rights.is_allowed("configure", name));
+                    CHECK(rights.is_allowed("write", name) == (slice.service == "monitor"));
                     // a daemon that displays dead letters may read those, but no live queue
                     const bool parked = std::string(more) == ".dead" && slice.service == "web-gateway";
-                    CHECK(r.is_allowed("read", name) == (own || parked));
+                    CHECK(rights.is_allowed("read", name) == (own || parked));
                 }
             if (!own)
                 for (const auto& key : other.publishes)
-                    CHECK(r.may_publish(key) == (std::find(slice.publishes.begin(), slice.publishes.end(),
-                                                     key) != slice.publishes.end()));
+                    CHECK(rights.may_publish(key) ==
+                          (std::find(slice.publishes.begin(), slice.publishes.end(), key) !=
+                              slice.publishes.end()));
         }
         for (const auto& key : slice.publishes) {
-            CHECK(r.may_publish(key));
-            CHECK_FALSE(r.may_publish(key + "0"));
-            CHECK_FALSE(r.may_publish("x" + key));
+            CHECK(rights.may_publish(key));
+            CHECK_FALSE(rights.may_publish(key + "0"));
+            CHECK_FALSE(rights.may_publish("x" + key));
         }
         for (const auto& other : slices::all()) { // copies: retry, dead letter
             const bool own = other.service == slice.service;
-            CHECK(r.is_allowed("write", prefix + "." + other.service + ".copies") == own);
+            CHECK(rights.is_allowed("write", prefix + "." + other.service + ".copies") == own);
             for (const auto* exchange : {".copies", ".disabled"}) // Binding needs `read` on the source.
-                CHECK_FALSE(r.is_allowed("read", prefix + "." + other.service + exchange));
-            CHECK(r.may_publish("probe." + other.service + ".work") == own);
+                CHECK_FALSE(rights.is_allowed("read", prefix + "." + other.service + exchange));
+            CHECK(rights.may_publish("probe." + other.service + ".work") == own);
         }
-        CHECK(r.may_publish("redrive.stepik-sync.work") == (slice.service == "web-gateway"));
+        CHECK(rights.may_publish("redrive.stepik-sync.work") == (slice.service == "web-gateway"));
         for (const auto* exchange : {"amq.default", "amq.topic"})
-            for (const auto* what : {"configure", "write", "read"})
-                CHECK_FALSE(r.is_allowed(what, exchange));
+            for (const auto* permission : {"configure", "write", "read"})
+                CHECK_FALSE(rights.is_allowed(permission, exchange));
         for (const auto* exchange : {".events", ".listeners", ".unrouted"}) {
-            CHECK_FALSE(r.is_allowed("configure", prefix + exchange));
-            CHECK_FALSE(r.is_allowed("read", prefix + exchange));
-            CHECK(r.is_allowed("write", prefix + exchange) == (std::string(exchange) != ".listeners"));
+            CHECK_FALSE(rights.is_allowed("configure", prefix + exchange));
+            CHECK_FALSE(rights.is_allowed("read", prefix + exchange));
+            CHECK(rights.is_allowed("write", prefix + exchange) == (std::string(exchange) != ".listeners"));
         }
-        CHECK_FALSE(r.is_allowed("write", "other.events"));
+        CHECK_FALSE(rights.is_allowed("write", "other.events"));
         // a dot of the prefix is a dot, not any character
-        CHECK_FALSE(r.is_allowed("read", "schoolXone." + slice.service + ".work"));
-        CHECK_FALSE(r.is_allowed("read", prefix + "X" + slice.service + ".work"));
+        CHECK_FALSE(rights.is_allowed("read", "schoolXone." + slice.service + ".work"));
+        CHECK_FALSE(rights.is_allowed("read", prefix + "X" + slice.service + ".work"));
     }
 }

@@ -34,15 +34,15 @@ bool rabbitmqctl(const std::string& text)
 // Users of this test's own in the broker that all tests share.
 struct logins
 {
-    explicit logins(const testkit::broker& b) : broker(b)
+    explicit logins(const testkit::broker& test_broker) : broker(test_broker)
     {
         for (const auto& s : slices::all())
-            users.emplace(
-                s.service, ctl::login{b.prefix() + "_" + s.role(), base::secret("pw-" + s.service)});
-        auto all = ctl::broker_definitions(b.prefix(), {"admin", base::secret("x")}, users);
+            users.emplace(s.service,
+                ctl::login{test_broker.prefix() + "_" + s.role(), base::secret("pw-" + s.service)});
+        auto all = ctl::broker_definitions(test_broker.prefix(), {"admin", base::secret("x")}, users);
         for (const auto* const part : {"users", "permissions"})
             all[part].erase(0); // the administrator's
-        const auto file = std::filesystem::temp_directory_path() / (b.prefix() + ".json");
+        const auto file = std::filesystem::temp_directory_path() / (test_broker.prefix() + ".json");
         std::ofstream(file) << all;
         CHECK(rabbitmqctl("import_definitions " + file.string()));
         std::filesystem::remove(file);
@@ -50,8 +50,8 @@ struct logins
     ~logins()
     {
         std::string names;
-        for (const auto& [service, one] : users)
-            names += (names.empty() ? "" : ", ") + ("<<\"" + one.user + "\">>");
+        for (const auto& [service, credentials] : users)
+            names += (names.empty() ? "" : ", ") + ("<<\"" + credentials.user + "\">>");
         rabbitmqctl(
             "eval '[rabbit_auth_backend_internal:delete_user(U, <<\"tests\">>) || U <- [" + names + "]].'");
     }
@@ -70,9 +70,9 @@ struct logins
 };
 
 template <class E>
-events::outgoing message_of(const E& e)
+events::outgoing message_of(const E& event)
 {
-    const auto envelope = events::wrap("web-gateway", e);
+    const auto envelope = events::wrap("web-gateway", event);
     events::outgoing out;
     out.message_id = base::to_string(envelope.id);
     out.type = envelope.type;
@@ -83,11 +83,11 @@ events::outgoing message_of(const E& e)
 
 events::outgoing audit_event()
 {
-    events::audit_requested e;
-    e.request_id = base::new_uuid();
-    e.course_id = 5;
-    e.actor = "anna";
-    return message_of(e);
+    events::audit_requested event;
+    event.request_id = base::new_uuid();
+    event.course_id = 5;
+    event.actor = "anna";
+    return message_of(event);
 }
 
 template <class F>
@@ -111,9 +111,9 @@ TEST_CASE(
         WARN("left out: TEST_RABBITMQCTL is not set");
         return;
     }
-    const auto whole = slices::full_topology();
+    const auto complete_topology = slices::full_topology();
     const std::string orders = "boomstream-grant.requests";
-    testkit::broker broker(whole);
+    testkit::broker broker(complete_topology);
     const logins as(broker);
     const auto full = broker.prefix() + "." + orders;
 
@@ -126,8 +126,8 @@ TEST_CASE(
     std::vector<int> attempts;
     events::subscriptions subscriptions;
     subscriptions.on_any(
-        orders, "test.on_any", [&](events::message_context& c) -> async::task<events::verdict> {
-            attempts.push_back(c.attempt);
+        orders, "test.on_any", [&](events::message_context& ctx) -> async::task<events::verdict> {
+            attempts.push_back(ctx.attempt);
             if (attempts.size() == 1)
                 co_return events::verdict::retry(1s, "once more");
             if (attempts.size() == 2)
@@ -147,8 +147,8 @@ TEST_CASE(
         std::vector<events::outgoing> anothers{message_of(events::lesson_passed{})};
         const auto refused = co_await gateway.publish(anothers);
         CHECK(refused[0] == events::delivery::refused);
-        std::vector<events::outgoing> one{audit_event()};
-        const auto sent = co_await gateway.publish(one);
+        std::vector<events::outgoing> batch{audit_event()};
+        const auto sent = co_await gateway.publish(batch);
         CHECK(sent[0] == events::delivery::confirmed);
         const bool retried = co_await testkit::eventually_async(20s, [&] { return attempts.size() == 2; });
         CHECK(retried);
@@ -169,16 +169,16 @@ TEST_CASE(
     testkit::run(loop, play, 120s);
     CHECK(attempts == std::vector<int>{1, 2, 1});
 
-    for (const auto& s : slices::all()) {
-        INFO("as " << s.service);
-        const auto login = as.settings_of_service(s.service);
+    for (const auto& slice : slices::all()) {
+        INFO("as " << slice.service);
+        const auto login = as.settings_of_service(slice.service);
         const auto refused = Catch::Contains("ACCESS_REFUSED");
-        CHECK_THAT(error_message_of([&] { amqp::declare_topology(login, whole); }), refused);
-        CHECK_THAT(error_message_of([&] { amqp::delete_topology(login, whole); }), refused);
+        CHECK_THAT(error_message_of([&] { amqp::declare_topology(login, complete_topology); }), refused);
+        CHECK_THAT(error_message_of([&] { amqp::delete_topology(login, complete_topology); }), refused);
         amqp::copy forged;
         forged.message_id = "forged";
         for (const auto& other : slices::all()) {
-            if (&other == &s)
+            if (&other == &slice)
                 continue;
             INFO("against " << other.service);
             if (!other.queues.empty()) {
@@ -187,14 +187,15 @@ TEST_CASE(
             }
             const auto news =
                 std::find_if(other.publishes.begin(), other.publishes.end(), [&](const auto& key) {
-                    return std::find(s.publishes.begin(), s.publishes.end(), key) == s.publishes.end();
+                    return std::find(slice.publishes.begin(), slice.publishes.end(), key) ==
+                           slice.publishes.end();
                 });
             if (news != other.publishes.end())
                 CHECK_THAT(error_message_of([&] { amqp::inspector(login).publish(*news, forged); }), refused);
         }
     }
     amqp::inspector inspector(broker.settings());
-    for (const auto& q : whole.queues)
+    for (const auto& q : complete_topology.queues)
         CHECK(inspector.queue_depth(broker.prefix() + "." + q.name).has_value());
 }
 

@@ -38,17 +38,17 @@ struct command_result
 
 amqp::topology single_queue_topology(const std::string& name)
 {
-    amqp::topology t;
-    t.queues.emplace_back();
-    t.queues[0].name = name;
-    t.queues[0].bindings = {"sweep_page_due.v1"};
-    return t;
+    amqp::topology topology;
+    topology.queues.emplace_back();
+    topology.queues[0].name = name;
+    topology.queues[0].bindings = {"sweep_page_due.v1"};
+    return topology;
 }
 
 // An operator at a terminal.
 struct terminal
 {
-    explicit terminal(const amqp::topology& t) : wanted(t), broker(t) {}
+    explicit terminal(const amqp::topology& topology) : wanted(topology), broker(topology) {}
 
     // A new connection each time: the broker closes one that stays silent during a slow command.
     amqp::inspector inspect() const { return amqp::inspector(broker.settings()); }
@@ -56,15 +56,15 @@ struct terminal
     command_result run_ctl(std::vector<std::string> argv, const std::string& owner_url = {},
         const std::map<std::string, std::string>& settings = {})
     {
-        testkit::process_options o;
-        o.program = testkit::built_program_path("coursegate-ctl");
-        o.arguments = std::move(argv);
-        o.environment = settings;
-        o.environment.insert({{"AMQP_URL", broker.url()}, {"AMQP_PREFIX", broker.prefix()},
+        testkit::process_options options;
+        options.program = testkit::built_program_path("coursegate-ctl");
+        options.arguments = std::move(argv);
+        options.environment = settings;
+        options.environment.insert({{"AMQP_URL", broker.url()}, {"AMQP_PREFIX", broker.prefix()},
             {"MODULES", boost::join(slices::enabled_modules(), ",")}});
         if (!owner_url.empty())
-            o.environment["MIGRATE_DATABASE_URL"] = owner_url;
-        testkit::process program(std::move(o));
+            options.environment["MIGRATE_DATABASE_URL"] = owner_url;
+        testkit::process program(std::move(options));
         command_result out;
         out.code = program.wait(300s).value_or(-1);
         out.output = program.output();
@@ -79,13 +79,13 @@ struct terminal
         auto publish = [&]() -> async::task<void> {
             co_await publisher.start();
             for (const auto& id : ids) {
-                amqp::copy c;
-                c.queue = queue_name(queue);
-                c.message_id = id;
-                c.type = "sweep_page_due";
-                c.body = body;
-                c.headers["x-reason"] = "attempts ran out";
-                const auto outcome = co_await publisher.publish_copy(c);
+                amqp::copy copy;
+                copy.queue = queue_name(queue);
+                copy.message_id = id;
+                copy.type = "sweep_page_due";
+                copy.body = body;
+                copy.headers["x-reason"] = "attempts ran out";
+                const auto outcome = co_await publisher.publish_copy(copy);
                 CHECK(outcome == events::delivery::confirmed);
             }
             co_await publisher.stop();
@@ -96,10 +96,10 @@ struct terminal
     // An event that no queue is bound for, whatever its body says.
     void publish_unrouted(const std::string& id, const std::string& body)
     {
-        amqp::copy c;
-        c.message_id = id;
-        c.body = body;
-        CHECK(inspect().publish("nobody_listens.v1", c));
+        amqp::copy copy;
+        copy.message_id = id;
+        copy.body = body;
+        CHECK(inspect().publish("nobody_listens.v1", copy));
     }
 
     std::string queue_name(const std::string& queue) const { return broker.prefix() + "." + queue; }
@@ -120,21 +120,21 @@ struct running_site
     running_site()
     {
         const std::string token = "a-token-of-this-test";
-        testkit::process_options o;
-        o.program = testkit::built_program_path("coursegate-ctl");
-        o.arguments = {"run", "web-gateway"};
-        o.environment = {{"AMQP_URL", "amqp://administrator:not-for-daemons@127.0.0.1:1"},
-            {"AMQP_URL_WEB_GATEWAY", t.broker.url()}, {"AMQP_PREFIX", t.broker.prefix()},
+        testkit::process_options options;
+        options.program = testkit::built_program_path("coursegate-ctl");
+        options.arguments = {"run", "web-gateway"};
+        options.environment = {{"AMQP_URL", "amqp://administrator:not-for-daemons@127.0.0.1:1"},
+            {"AMQP_URL_WEB_GATEWAY", shell.broker.url()}, {"AMQP_PREFIX", shell.broker.prefix()},
             {"DATABASE_URL_WEB_GATEWAY", database.url_as("web-gateway")},
             {"SECRET_KEY", base::to_base64(std::string(32, 'k'))}, {"ADMIN_API_TOKEN", token}, {"PORT", port},
             {"ADMIN_PORT_WEB_GATEWAY", "0"}, {"MODULES", boost::join(slices::enabled_modules(), ",")}};
-        gateway.emplace(std::move(o));
+        gateway.emplace(std::move(options));
         REQUIRE(gateway->wait_for_output("\"message\":\"ready\"", 120s));
         settings = {{"GATEWAY_URL", "http://127.0.0.1:" + port}, {"GATEWAY_TOKEN", token}};
     }
 
     testkit::database database;
-    terminal t{slices::full_topology()};
+    terminal shell{slices::full_topology()};
     std::string port = std::to_string(testkit::free_port());
     std::map<std::string, std::string> settings; // of who calls it
     std::optional<testkit::process> gateway;
@@ -146,14 +146,15 @@ constexpr auto dead = "stepik-sync.work.dead";
 // Stands in for the daemons whose instances `status` counts.
 struct idle_workers
 {
-    explicit idle_workers(const terminal& t) : copies(loop.get_executor(), t.broker.settings(), t.wanted)
+    explicit idle_workers(const terminal& shell)
+        : copies(loop.get_executor(), shell.broker.settings(), shell.wanted)
     {
         for (const auto* daemon : {"stepik-sync", "boomstream-grant"})
             subscriptions.on_any(slices::find(daemon).queues.front().name, daemon,
                 [](events::message_context&) -> async::task<events::verdict> {
                     co_return events::verdict::ack();
                 });
-        consumer.emplace(loop.get_executor(), t.broker.settings(), t.wanted, subscriptions, copies);
+        consumer.emplace(loop.get_executor(), shell.broker.settings(), shell.wanted, subscriptions, copies);
         auto start = [&]() -> async::task<void> {
             co_await copies.start();
             co_await consumer->start();
@@ -181,34 +182,34 @@ struct idle_workers
 TEST_CASE("migrate brings an empty system up, and a second run finds nothing to do", "[with-all]")
 {
     testkit::database database(false);
-    terminal t(amqp::topology{});
-    const auto first = t.run_ctl({"migrate"}, database.url());
+    terminal shell(amqp::topology{});
+    const auto first = shell.run_ctl({"migrate"}, database.url());
     INFO(first.output);
     CHECK(first.code == 0);
     CHECK(first.contains("migrations applied"));
     CHECK(!first.contains("accounts/0001_"));
     CHECK(first.contains("queues declared"));
-    const auto second = t.run_ctl({"migrate"}, database.url());
+    const auto second = shell.run_ctl({"migrate"}, database.url());
     INFO(second.output);
     CHECK(second.code == 0);
     CHECK(second.contains("database: 0 migrations applied"));
     CHECK(second.contains("queues already exist"));
     for (const auto& q : slices::full_topology().queues)
-        CHECK(t.inspect().queue_depth(t.queue_name(q.name)).has_value());
-    amqp::delete_topology(t.broker.settings(), slices::full_topology());
+        CHECK(shell.inspect().queue_depth(shell.queue_name(q.name)).has_value());
+    amqp::delete_topology(shell.broker.settings(), slices::full_topology());
 }
 
 TEST_CASE("migrate and upgrade refuse a database that another version has migrated", "[with-all]")
 {
     testkit::database database;
-    terminal t(slices::full_topology());
+    terminal shell(slices::full_topology());
     database.sql(
         "insert into webhooks.schema_migrations (name, sha256, version) values ('0900_other.sql', '', '0.1.0')");
     database.sql("drop schema guests cascade"); // it is migrated before webhooks
     const std::vector<std::vector<std::string>> commands{
         {"migrate"}, {"migrate", "--dry-run"}, {"upgrade", "--check"}};
     for (const auto& command : commands) {
-        const auto done = t.run_ctl(command, database.url());
+        const auto done = shell.run_ctl(command, database.url());
         INFO(done.output);
         CHECK(done.code != 0);
         CHECK(done.contains("webhooks/0900_other.sql no longer exists. Nothing was changed."));
@@ -219,27 +220,27 @@ TEST_CASE("migrate and upgrade refuse a database that another version has migrat
 TEST_CASE("migrate leaves the views, privileges and queues of a newer version alone", "[with-all]")
 {
     testkit::database database;
-    terminal t(amqp::topology{});
+    terminal shell(amqp::topology{});
     database.sql(R"(
     insert into webhooks.schema_migrations (name, sha256, version) values ('0900_other.sql', '', '100.0.0');
     create or replace view accounts.v_test_accounts as select 'newer'::text as slice, null::uuid as user_id;
     comment on view accounts.v_test_accounts is 'newer';
     grant usage on schema public to public)");
-    const auto done = t.run_ctl({"migrate"}, database.url());
+    const auto done = shell.run_ctl({"migrate"}, database.url());
     INFO(done.output);
     CHECK(done.code == 0);
     CHECK(done.contains("version 100.0.0 has migrated this database"));
     CHECK(database.query_number("select count(*) from accounts.v_test_accounts where slice = 'newer'") == 1);
     CHECK(database.query_number("select has_schema_privilege('public', 'public', 'usage')::int") == 1);
-    CHECK_FALSE(t.inspect().queue_depth(t.queue_name("boomstream-grant.passes")).has_value());
+    CHECK_FALSE(shell.inspect().queue_depth(shell.queue_name("boomstream-grant.passes")).has_value());
 }
 
 TEST_CASE("status reports problems by exit code and output", "[with-all]")
 {
     testkit::database database;
-    terminal t(slices::full_topology());
+    terminal shell(slices::full_topology());
     const auto status = [&](int code) {
-        const auto done = t.run_ctl({"status", "--json"}, database.url());
+        const auto done = shell.run_ctl({"status", "--json"}, database.url());
         INFO(done.output);
         CHECK(done.code == code);
         const auto begins = done.output.find("{\n"); // on a busy machine a slow statement is logged before it
@@ -250,69 +251,72 @@ TEST_CASE("status reports problems by exit code and output", "[with-all]")
         return parsed;
     };
     CHECK(status(3)["broken"].size() == 2); // stepik-sync and boomstream-grant are stopped
-    std::optional<idle_workers> workers(std::in_place, t);
-    auto s = status(0);
+    std::optional<idle_workers> workers(std::in_place, shell);
+    auto report = status(0);
     const auto alone =
-        t.run_ctl({"status"}, database.url(), {{"AMQP_URL", "amqp://nobody:none@127.0.0.1:1"}});
+        shell.run_ctl({"status"}, database.url(), {{"AMQP_URL", "amqp://nobody:none@127.0.0.1:1"}});
     CHECK(alone.code == 3);
     CHECK(alone.contains("outbox accounts")); // the outbox backlog matters most now
     CHECK(alone.contains("NOT OK: could not inspect the broker"));
-    const auto well = t.run_ctl({"doctor"}, database.url());
-    INFO(well.output);
-    CHECK(well.contains("ok      database"));
-    CHECK(well.contains("ok      broker"));
-    CHECK(s["courses"].empty());
-    CHECK(s["queues"].size() == slices::full_topology().queues.size());
-    CHECK(s["outboxes"].size() == slices::all().size());
+    const auto healthy = shell.run_ctl({"doctor"}, database.url());
+    INFO(healthy.output);
+    CHECK(healthy.contains("ok      database"));
+    CHECK(healthy.contains("ok      broker"));
+    CHECK(report["courses"].empty());
+    CHECK(report["queues"].size() == slices::full_topology().queues.size());
+    CHECK(report["outboxes"].size() == slices::all().size());
 
     // nobody listens to this one, and nobody was meant to
-    t.publish_unrouted("a", R"({"dataschema": "urn:coursegate:event:course_closed:v1"})");
-    CHECK(t.wait_for_depth("unrouted", 1));
-    s = status(0);
-    CHECK(s["unrouted"] == 1);
-    CHECK(s["missed"].empty());
+    shell.publish_unrouted("a", R"({"dataschema": "urn:coursegate:event:course_closed:v1"})");
+    CHECK(shell.wait_for_depth("unrouted", 1));
+    report = status(0);
+    CHECK(report["unrouted"] == 1);
+    CHECK(report["missed"].empty());
 
     for (const auto* const id : {"b", "c"})
-        t.publish_unrouted(id, R"({"dataschema": "urn:coursegate:event:lesson_passed:v1"})");
-    CHECK(t.wait_for_depth("unrouted", 3));
-    s = status(3);
-    REQUIRE(s["missed"].size() == 1);
-    CHECK(s["missed"][0]["event"] == "lesson_passed.v1");
-    CHECK(s["missed"][0]["count"] == 2);
-    CHECK(s["missed"][0]["queues"].get<std::string>().find("web-gateway.event-log") != std::string::npos);
-    CHECK(t.run_ctl({"status"}, database.url()).contains("NOT OK: 2 × lesson_passed.v1"));
-    CHECK(t.inspect().drain(t.queue_name("unrouted"), 10).size() == 3); // inspecting did not consume them
+        shell.publish_unrouted(id, R"({"dataschema": "urn:coursegate:event:lesson_passed:v1"})");
+    CHECK(shell.wait_for_depth("unrouted", 3));
+    report = status(3);
+    REQUIRE(report["missed"].size() == 1);
+    CHECK(report["missed"][0]["event"] == "lesson_passed.v1");
+    CHECK(report["missed"][0]["count"] == 2);
+    CHECK(
+        report["missed"][0]["queues"].get<std::string>().find("web-gateway.event-log") != std::string::npos);
+    CHECK(shell.run_ctl({"status"}, database.url()).contains("NOT OK: 2 × lesson_passed.v1"));
+    CHECK(shell.inspect().drain(shell.queue_name("unrouted"), 10).size() ==
+          3); // inspecting did not consume them
 
-    t.enqueue(dead, {"d"});
-    CHECK(t.wait_for_depth(dead, 1));
-    s = status(3);
-    CHECK(s["missed"].empty());
-    for (const auto& q : s["queues"])
+    shell.enqueue(dead, {"d"});
+    CHECK(shell.wait_for_depth(dead, 1));
+    report = status(3);
+    CHECK(report["missed"].empty());
+    for (const auto& q : report["queues"])
         CHECK(q["dead_letter_count"] == (q["name"] == work ? 1 : 0));
-    t.inspect().drain(t.queue_name(dead), 1);
+    shell.inspect().drain(shell.queue_name(dead), 1);
     workers.reset();
-    amqp::delete_topology(t.broker.settings(), single_queue_topology(work));
-    s = status(3);
-    CHECK(s["missing"].dump().find(t.queue_name("events")) != std::string::npos);
+    amqp::delete_topology(shell.broker.settings(), single_queue_topology(work));
+    report = status(3);
+    CHECK(report["missing"].dump().find(shell.queue_name("events")) != std::string::npos);
     database.sql("insert into guests.lookup_key (key_ciphertext) values ('\\x0102030405060708')");
-    const auto ill =
-        t.run_ctl({"doctor"}, database.url(), {{"SECRET_KEY", base::to_base64(std::string(32, 'k'))}});
-    CHECK(ill.contains("SECRET_KEY cannot decrypt 1 secrets in the database"));
-    CHECK(ill.code == 3);
-    CHECK(ill.contains(" missing. Fix: coursegate-ctl migrate (docs/operations/runbook.md#unroutedevents)"));
+    const auto unhealthy =
+        shell.run_ctl({"doctor"}, database.url(), {{"SECRET_KEY", base::to_base64(std::string(32, 'k'))}});
+    CHECK(unhealthy.contains("SECRET_KEY cannot decrypt 1 secrets in the database"));
+    CHECK(unhealthy.code == 3);
+    CHECK(unhealthy.contains(
+        " missing. Fix: coursegate-ctl migrate (docs/operations/runbook.md#unroutedevents)"));
 }
 
 TEST_CASE("keep-queues restores deleted broker objects", "[with-all]")
 {
-    terminal t(slices::full_topology());
-    testkit::process_options o;
-    o.program = testkit::built_program_path("coursegate-ctl");
-    o.arguments = {"keep-queues"};
-    o.environment = {{"AMQP_URL", t.broker.url()}, {"AMQP_PREFIX", t.broker.prefix()},
+    terminal shell(slices::full_topology());
+    testkit::process_options options;
+    options.program = testkit::built_program_path("coursegate-ctl");
+    options.arguments = {"keep-queues"};
+    options.environment = {{"AMQP_URL", shell.broker.url()}, {"AMQP_PREFIX", shell.broker.prefix()},
         {"MODULES", boost::join(slices::enabled_modules(), ",")}};
-    testkit::process keeper(std::move(o));
-    amqp::topology_guard inspector(t.broker.settings(), slices::full_topology());
-    amqp::delete_topology(t.broker.settings(), single_queue_topology(work)); // the shared exchanges, too
+    testkit::process keeper(std::move(options));
+    amqp::topology_guard inspector(shell.broker.settings(), slices::full_topology());
+    amqp::delete_topology(shell.broker.settings(), single_queue_topology(work)); // the shared exchanges, too
     CHECK_FALSE(inspector.find_missing().empty());
     CHECK(testkit::eventually(
         3 * amqp::topology_guard::check_interval, [&] { return inspector.find_missing().empty(); }));
@@ -322,53 +326,53 @@ TEST_CASE("keep-queues restores deleted broker objects", "[with-all]")
 TEST_CASE("a disabled module's queues are deleted, unless they hold a payment", "[modules]")
 {
     const slices::scoped_modules with_billing{slices::module_set{"billing"}};
-    terminal t(slices::full_topology());
-    const auto broker = t.broker.settings();
+    terminal shell(slices::full_topology());
+    const auto broker = shell.broker.settings();
     const slices::scoped_modules core{slices::module_set{}};
     CHECK(ctl::modules_at_broker(broker, {}) == slices::module_set{"billing"});
 
-    t.enqueue("billing.accounts", {"a"}, R"({"dataschema": "urn:coursegate:event:account_linked:v1"})");
+    shell.enqueue("billing.accounts", {"a"}, R"({"dataschema": "urn:coursegate:event:account_linked:v1"})");
     for (const auto* const queue : {"billing.stars", "billing.stars.retry.10m", "billing.stars.dead"}) {
-        t.enqueue(queue, {"b"}, R"({"dataschema": "urn:coursegate:event:stars_paid:v1"})");
-        REQUIRE(t.wait_for_depth(queue, 1));
+        shell.enqueue(queue, {"b"}, R"({"dataschema": "urn:coursegate:event:stars_paid:v1"})");
+        REQUIRE(shell.wait_for_depth(queue, 1));
         CHECK_THROWS_WITH(ctl::require_no_leftover_work(broker),
-            Catch::Contains(t.queue_name(queue) + " still holds stars_paid.v1"));
-        REQUIRE(t.wait_for_depth(queue, 1));
-        t.inspect().drain(t.queue_name(queue), 1);
-        REQUIRE(t.wait_for_depth(queue, 0));
+            Catch::Contains(shell.queue_name(queue) + " still holds stars_paid.v1"));
+        REQUIRE(shell.wait_for_depth(queue, 1));
+        shell.inspect().drain(shell.queue_name(queue), 1);
+        REQUIRE(shell.wait_for_depth(queue, 0));
     }
     CHECK_NOTHROW(ctl::require_no_leftover_work(broker));
 
-    CHECK_THAT(ctl::leftover_queues(broker), Catch::VectorContains(t.queue_name("telegram-bot.stars")));
+    CHECK_THAT(ctl::leftover_queues(broker), Catch::VectorContains(shell.queue_name("telegram-bot.stars")));
     ctl::apply_topology(broker);
     CHECK(ctl::leftover_queues(broker).empty());
     CHECK(amqp::topology_guard(broker, slices::full_topology()).find_missing().empty());
-    CHECK_THAT(amqp::topology_guard(broker, t.wanted).find_missing(),
-        Catch::VectorContains(t.queue_name("billing.copies")));
+    CHECK_THAT(amqp::topology_guard(broker, shell.wanted).find_missing(),
+        Catch::VectorContains(shell.queue_name("billing.copies")));
     CHECK(ctl::modules_at_broker(broker, slices::all_modules()).empty());
 
     // A payment that arrives now has no queue. It waits until billing is enabled again.
     amqp::copy payment;
     payment.message_id = "c";
-    CHECK(t.inspect().publish("stars_paid.v1", payment));
-    REQUIRE(t.wait_for_depth("unrouted", 1));
+    CHECK(shell.inspect().publish("stars_paid.v1", payment));
+    REQUIRE(shell.wait_for_depth("unrouted", 1));
     const slices::scoped_modules again{slices::module_set{"billing"}};
     ctl::apply_topology(broker);
     CHECK(ctl::modules_at_broker(broker, {}) == slices::module_set{"billing"});
-    CHECK(amqp::topology_guard(broker, t.wanted).republish_unrouted() == 1);
-    CHECK(t.wait_for_depth("billing.stars", 1));
+    CHECK(amqp::topology_guard(broker, shell.wanted).republish_unrouted() == 1);
+    CHECK(shell.wait_for_depth("billing.stars", 1));
 }
 
 TEST_CASE("the first admin is created once and gets a sign-in link")
 {
-    running_site s;
-    auto& t = s.t;
-    auto& database = s.database;
-    const auto& settings = s.settings;
-    const auto& port = s.port;
+    running_site site;
+    auto& shell = site.shell;
+    auto& database = site.database;
+    const auto& settings = site.settings;
+    const auto& port = site.port;
     const auto admin = [&](std::vector<std::string> argv) {
         argv.insert(argv.begin(), "admin");
-        return t.run_ctl(std::move(argv), {}, settings);
+        return shell.run_ctl(std::move(argv), {}, settings);
     };
     const auto state = [&] {
         return database.query_value(R"(
@@ -394,30 +398,32 @@ TEST_CASE("the first admin is created once and gets a sign-in link")
     const auto wrong = admin({"--email", "olga"});
     CHECK(wrong.code == 1);
     CHECK(wrong.contains("The email address must contain an @"));
-    const auto unknown = t.run_ctl({"admin", "--email", "x@example.org"}, {},
+    const auto unknown = shell.run_ctl({"admin", "--email", "x@example.org"}, {},
         {{"GATEWAY_URL", "http://127.0.0.1:" + port}, {"GATEWAY_TOKEN", "another-token-0123"}});
     CHECK(unknown.code == 1);
     CHECK(unknown.contains("Invalid or expired token or API key"));
     CHECK(state() == "1 of 1, 3 audit rows");
 
-    const auto link = t.run_ctl({"link", "olga+school@example.org"}, {}, settings);
+    const auto link = shell.run_ctl({"link", "olga+school@example.org"}, {}, settings);
     CHECK(link.code == 0);
     CHECK(link.contains("http://127.0.0.1:" + port + "/login/link?token="));
-    CHECK(t.run_ctl({"link", "nobody@example.org"}, {}, settings).code == 1);
-    CHECK(t.run_ctl({"link"}, {}, settings).code == 2);
+    CHECK(shell.run_ctl({"link", "nobody@example.org"}, {}, settings).code == 1);
+    CHECK(shell.run_ctl({"link"}, {}, settings).code == 2);
 
     database.sql("insert into accounts.second_factors (user_id, secret_ciphertext, confirmed_at)"
                  " select id, 'x', now() from accounts.users");
-    const auto reset =
-        t.run_ctl({"reset-2fa", "olga+school@example.org", "--reason", "the phone is gone"}, {}, settings);
+    const auto reset = shell.run_ctl(
+        {"reset-2fa", "olga+school@example.org", "--reason", "the phone is gone"}, {}, settings);
     INFO(reset.output);
     CHECK(reset.code == 0);
     CHECK(database.query_value(R"(
     select (select count(*) from accounts.second_factors) || ' ' || action || ': ' || reason
     from accounts.audit_log order by id desc limit 1)") == "0 second_factor.reset: the phone is gone");
-    CHECK(t.run_ctl({"reset-2fa", "olga+school@example.org"}, {}, settings).code == 2); // no reason
+    CHECK(shell.run_ctl({"reset-2fa", "olga+school@example.org"}, {}, settings).code == 2); // no reason
 
-    const auto does = [&](std::vector<std::string> argv) { return t.run_ctl(std::move(argv), {}, settings); };
+    const auto does = [&](std::vector<std::string> argv) {
+        return shell.run_ctl(std::move(argv), {}, settings);
+    };
     const auto tried = does({"users", "add", "anna@example.org", "--first-name", "Anna", "--dry-run"});
     INFO(tried.output);
     CHECK(tried.contains("email: – → anna@example.org"));
@@ -439,14 +445,14 @@ TEST_CASE("the first admin is created once and gets a sign-in link")
             .contains(R"("dry_run": false)"));
     CHECK(does({"users", "anna"}).contains("none"));
     CHECK(does({"users", "erase"}).code == 2);
-    CHECK(s.gateway->stop() == 0);
+    CHECK(site.gateway->stop() == 0);
 }
 
 TEST_CASE("importing from the legacy system twice creates no duplicates")
 {
-    running_site s;
-    REQUIRE(s.t.run_ctl({"admin", "--email", "olga@example.org"}, {}, s.settings).code == 0);
-    s.database.sql(R"(
+    running_site site;
+    REQUIRE(site.shell.run_ctl({"admin", "--email", "olga@example.org"}, {}, site.settings).code == 0);
+    site.database.sql(R"(
         insert into catalog.courses (course_id, title, state, source, stepik_client_id, stepik_client_secret_ciphertext)
           values (247644, 'C++', 'connected', 'admin', 'x', 'x');
         insert into learning.stepik_modules (course_id, module_id, position, title) values (247644, 561993, 1, 'A');
@@ -457,13 +463,13 @@ TEST_CASE("importing from the legacy system twice creates no duplicates")
             "services/coursegate-ctl/tests/menu_tree.py", "--course", "247644", "--as", "olga@example.org"};
         if (!last.empty())
             argv.push_back(last);
-        auto out = s.t.run_ctl(std::move(argv), {}, s.settings);
+        auto out = site.shell.run_ctl(std::move(argv), {}, site.settings);
         INFO(out.output);
         CHECK(out.code == 0);
         return out;
     };
     const auto state = [&] {
-        return s.database.query_value(
+        return site.database.query_value(
             "select (select count(*) from accounts.users) || ', ' || (select count(*) from catalog.lesson_media)");
     };
 
@@ -484,7 +490,7 @@ TEST_CASE("importing from the legacy system twice creates no duplicates")
 TEST_CASE("SECRET_KEY is rotated step by step when the daemons are restarted manually", "[with-guest-list]")
 {
     testkit::database database;
-    terminal t(amqp::topology{});
+    terminal shell(amqp::topology{});
     const auto file =
         std::filesystem::temp_directory_path() / ("settings." + base::to_hex(base::random_bytes(6)));
     const auto old = base::to_base64(std::string(32, 'o'));
@@ -509,7 +515,7 @@ TEST_CASE("SECRET_KEY is rotated step by step when the daemons are restarted man
     };
     const auto rotate = [&](std::vector<std::string> argv = {}) {
         argv.insert(argv.begin(), "rotate-keys");
-        auto done = t.run_ctl(std::move(argv), database.url(), {{"COURSEGATE_SETTINGS", file.string()}});
+        auto done = shell.run_ctl(std::move(argv), database.url(), {{"COURSEGATE_SETTINGS", file.string()}});
         INFO(done.output);
         CHECK(done.code == 0);
         return done;

@@ -8,13 +8,13 @@ TEST_CASE("a cause hides its consequences, and they are not ok either")
 {
     diagnosis report;
     report.begin("broker");
-    report.add({.what = "blocked", .fix = "", .page = "", .breaks = {"broker"}});
+    report.add({.message = "blocked", .fix = "", .page = "", .breaks = {"broker"}});
     report.begin("daemons");
-    report.add({.what = "not ready", .fix = "", .page = "", .needs = {"broker"}, .breaks = {"stage"}});
+    report.add({.message = "not ready", .fix = "", .page = "", .needs = {"broker"}, .breaks = {"stage"}});
     report.begin("work");
-    report.add({.what = "no origin", .fix = "", .page = "", .needs = causes_of_problem("origindown")});
+    report.add({.message = "no origin", .fix = "", .page = "", .needs = causes_of_problem("origindown")});
     report.begin("backup");
-    report.add({.what = "old", .fix = "", .page = "", .needs = {"disk"}});
+    report.add({.message = "old", .fix = "", .page = "", .needs = {"disk"}});
 
     std::vector<verdict> results;
     for (const auto& part : report.parts())
@@ -27,7 +27,7 @@ TEST_CASE("a warning is neither ok nor a failure")
 {
     diagnosis report;
     report.begin("backup");
-    report.add({.what = "on the same disk", .fix = "", .page = "", .is_warning = true});
+    report.add({.message = "on the same disk", .fix = "", .page = "", .is_warning = true});
     CHECK(report.parts().front().result() == verdict::warning);
     CHECK(report.is_ok());
 }

@@ -56,7 +56,7 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
     const auto keys = make_keyring('k');
     testkit::database old(false);
     db::migrate(old.owner(), earlier_migrations());
-    const auto box = base::to_hex(
+    const auto ciphertext = base::to_hex(
         keys.encrypt({"accounts.users", "boom_code_ciphertext", "x"}, base::secret{"123456789"}));
     old.owner().transact([&](db::transaction& tx) {
         tx.exec_script(R"(
@@ -67,8 +67,8 @@ TEST_CASE("a dump from an earlier version is restored byte for byte, and migrate
               from generate_series(1, 3);
             insert into accounts.audit_log (actor, action, target, request_id) values ('anna', 'x', 'course/5/x', '');
             select nextval('catalog.map_versions'))");
-        tx.exec_script(
-            "update accounts.users set boom_code_ciphertext = '\\x" + box + "', boom_code_hmac = '\\x00'");
+        tx.exec_script("update accounts.users set boom_code_ciphertext = '\\x" + ciphertext +
+                       "', boom_code_hmac = '\\x00'");
     });
     const auto dump = dump_to_string(old.owner());
 

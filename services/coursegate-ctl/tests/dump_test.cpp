@@ -31,12 +31,13 @@ TEST_CASE("a truncated or modified dump is detected")
     writer.line(R"(["a.b",{"id":1}])");
     writer.line(R"(["a.b",{"id":2}])");
     writer.finish();
-    const auto whole = out.str();
-    CHECK(read_error_of(whole) == "none");
-    CHECK(read_error_of(whole.substr(0, 20)) == "the dump is truncated after 1 lines"); // within a row
-    CHECK(read_error_of(whole.substr(0, 17)) == "the dump is truncated after 1 lines");
-    CHECK(read_error_of(whole.substr(17)) == "the dump is modified or corrupt: checksum mismatch");
-    auto changed = whole;
+    const auto complete_dump = out.str();
+    CHECK(read_error_of(complete_dump) == "none");
+    CHECK(
+        read_error_of(complete_dump.substr(0, 20)) == "the dump is truncated after 1 lines"); // within a row
+    CHECK(read_error_of(complete_dump.substr(0, 17)) == "the dump is truncated after 1 lines");
+    CHECK(read_error_of(complete_dump.substr(17)) == "the dump is modified or corrupt: checksum mismatch");
+    auto changed = complete_dump;
     changed[13] = '7';
     CHECK(read_error_of(changed) == "the dump is modified or corrupt: checksum mismatch");
 }

@@ -25,7 +25,7 @@ public:
     explicit breaking_stream(std::vector<std::string> texts)
         : texts_(std::move(texts)),
           server_(loop_.get_executor(), {},
-              {{"GET", "/stream", [this](http::request& r) { return handle_request(r); }}})
+              {{"GET", "/stream", [this](http::request& request) { return handle_request(request); }}})
     {
         thread_ = std::thread([this] { loop_.run(); });
         run_on_server_loop([this]() -> async::task<void> { co_await server_.start(); });
@@ -53,7 +53,7 @@ private:
         boost::asio::co_spawn(loop_, std::move(body), boost::asio::use_future).get();
     }
 
-    async::task<http::response> handle_request(http::request& r)
+    async::task<http::response> handle_request(http::request& request)
     {
         http::response out;
         std::string text;
@@ -61,7 +61,7 @@ private:
             const std::lock_guard lock(mutex_);
             if (last_event_ids_.size() < texts_.size())
                 text = texts_[last_event_ids_.size()];
-            last_event_ids_.push_back(r.headers.get("Last-Event-ID").value_or(""));
+            last_event_ids_.push_back(request.headers.get("Last-Event-ID").value_or(""));
         }
         if (text == "503") {
             out.status = 503;

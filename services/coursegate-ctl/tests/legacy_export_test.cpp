@@ -78,7 +78,7 @@ TEST_CASE("the active password that lasts longest ends a legacy student's access
 {
     const auto describe = [](const std::vector<legacy_password>& passwords, bool is_denied = false) {
         const auto access = legacy_access_of(passwords, is_denied, "2026-01-02");
-        return access.last_day + "|" + access.why_ended;
+        return access.last_day + "|" + access.end_reason;
     };
     CHECK(describe({}) == "|");
     CHECK(describe({{"2100-12-12"}, {"2025-06-01"}}) == "|");

@@ -46,18 +46,18 @@ int total_units_left(const purchase_chain& chain, int submissions_per_day)
 {
     if (chain.until() == end_of_time)
         return std::numeric_limits<int>::max();
-    std::int64_t left = length_in_days(chain) * submissions_per_day;
+    std::int64_t units_left = length_in_days(chain) * submissions_per_day;
     for (const auto& p : chain.parts)
-        left -= p.used;
-    return static_cast<int>(std::clamp<std::int64_t>(left, 0, std::numeric_limits<int>::max()));
+        units_left -= p.used;
+    return static_cast<int>(std::clamp<std::int64_t>(units_left, 0, std::numeric_limits<int>::max()));
 }
 
 int daily_units_left(const purchase_chain& chain, int submissions_per_day)
 {
-    int left = submissions_per_day;
+    int units_left = submissions_per_day;
     for (const auto& p : chain.parts)
-        left -= p.used_that_day;
-    return std::clamp(left, 0, total_units_left(chain, submissions_per_day));
+        units_left -= p.used_that_day;
+    return std::clamp(units_left, 0, total_units_left(chain, submissions_per_day));
 }
 
 const purchase& purchase_at(const purchase_chain& chain, base::time_point time)
@@ -68,15 +68,15 @@ const purchase& purchase_at(const purchase_chain& chain, base::time_point time)
 
 } // namespace
 
-buyer_day current_quota_day(base::time_point now, const std::optional<buyer_day>& last,
-    const buyer_day& today, base::time_point last_ends_here)
+buyer_day current_quota_day(base::time_point now, const std::optional<buyer_day>& last_used_day,
+    const buyer_day& today, base::time_point last_day_local_end)
 {
-    if (!last)
+    if (!last_used_day)
         return today;
-    if (now < last->ends_at)
-        return *last;
-    if (today.date <= last->date) // the buyer moved west, where that date is not over yet
-        return {last->date, last_ends_here};
+    if (now < last_used_day->ends_at)
+        return *last_used_day;
+    if (today.date <= last_used_day->date) // the buyer moved west, where that date is not over yet
+        return {last_used_day->date, last_day_local_end};
     return today;
 }
 
@@ -84,33 +84,34 @@ quota compute_quota(
     std::vector<purchase> bought, int submissions_per_day, base::time_point now, const buyer_day& day)
 {
     quota out;
-    auto ends_first = end_of_time;
-    auto again = end_of_time;
-    auto ends_last = base::time_point::min();
+    auto earliest_end = end_of_time;
+    auto next_unit_at = end_of_time;
+    auto latest_end = base::time_point::min();
     for (const auto& chain : chain_purchases(std::move(bought))) {
         if (chain.until() <= now)
             continue;
-        ends_last = std::max(ends_last, chain.until());
+        latest_end = std::max(latest_end, chain.until());
         if (!chain.is_active_at(now)) {
-            again = std::min(again, chain.since());
+            next_unit_at = std::min(next_unit_at, chain.since());
             continue;
         }
-        out.a_day += submissions_per_day;
-        const auto left = daily_units_left(chain, submissions_per_day);
+        out.units_per_day += submissions_per_day;
+        const auto units_left = daily_units_left(chain, submissions_per_day);
         const auto& running = purchase_at(chain, now);
         const auto ends = running.until.value_or(end_of_time);
-        if (left > 0 && (!out.next_order_id || ends < ends_first)) {
+        if (units_left > 0 && (!out.next_order_id || ends < earliest_end)) {
             out.next_order_id = running.order_id;
-            ends_first = ends;
+            earliest_end = ends;
         }
-        if (left == 0 && total_units_left(chain, submissions_per_day) > 0 && day.ends_at < chain.until())
-            again = std::min(again, day.ends_at);
-        out.left += left;
+        if (units_left == 0 && total_units_left(chain, submissions_per_day) > 0 &&
+            day.ends_at < chain.until())
+            next_unit_at = std::min(next_unit_at, day.ends_at);
+        out.left += units_left;
     }
-    if (!out.next_order_id && again != end_of_time)
-        out.next_submission_at = again;
-    if (ends_last != end_of_time && ends_last != base::time_point::min())
-        out.until = ends_last;
+    if (!out.next_order_id && next_unit_at != end_of_time)
+        out.next_submission_at = next_unit_at;
+    if (latest_end != end_of_time && latest_end != base::time_point::min())
+        out.until = latest_end;
     return out;
 }
 

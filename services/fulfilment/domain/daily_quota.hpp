@@ -24,10 +24,10 @@ struct buyer_day
     base::time_point ends_at{};
 };
 
-// The day whose units the buyer uses now. `last`: the day on which the buyer last used a unit. `today`: the
-// current date in the buyer's time zone. `last_ends_here`: when the date of `last` ends in that time zone.
-buyer_day current_quota_day(base::time_point now, const std::optional<buyer_day>& last,
-    const buyer_day& today, base::time_point last_ends_here);
+// The day whose units the buyer uses now. `last_used_day`: the day on which the buyer last used a unit. `today`: the
+// current date in the buyer's time zone. `last_day_local_end`: when the date of `last_used_day` ends in that time zone.
+buyer_day current_quota_day(base::time_point now, const std::optional<buyer_day>& last_used_day,
+    const buyer_day& today, base::time_point last_day_local_end);
 
 struct purchase
 {
@@ -40,7 +40,7 @@ struct purchase
 
 struct quota
 {
-    int a_day = 0;                             // units per day, of all running purchases
+    int units_per_day = 0;                     // units per day, of all running purchases
     int left = 0;                              // units left until the day ends
     std::optional<base::uuid> next_order_id{}; // the purchase that pays for the next unit: the first to end
     std::optional<base::time_point>

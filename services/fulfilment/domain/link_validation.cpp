@@ -15,7 +15,7 @@
 namespace coursegate::fulfilment {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_link_length = 1000;
 
@@ -34,11 +34,11 @@ struct parsed_url
 };
 
 bool has_valid_chars_and_length(
-    std::string_view text, std::string_view also, std::size_t min_length, std::size_t max_length)
+    std::string_view text, std::string_view extra_chars, std::size_t min_length, std::size_t max_length)
 {
     return text.size() >= min_length && text.size() <= max_length &&
            std::all_of(text.begin(), text.end(), [&](char c) {
-               return std::isalnum(static_cast<unsigned char>(c)) || also.find(c) != also.npos;
+               return std::isalnum(static_cast<unsigned char>(c)) || extra_chars.find(c) != extra_chars.npos;
            });
 }
 
@@ -91,10 +91,10 @@ std::optional<parsed_url> parse_link(std::string_view text)
 std::string query_value(std::string_view query, std::string_view name)
 {
     while (!query.empty()) {
-        const auto one = query.substr(0, query.find('&'));
-        if (one.size() > name.size() && one.starts_with(name) && one[name.size()] == '=')
-            return std::string(one.substr(name.size() + 1));
-        query.remove_prefix(std::min(one.size() + 1, query.size()));
+        const auto parameter = query.substr(0, query.find('&'));
+        if (parameter.size() > name.size() && parameter.starts_with(name) && parameter[name.size()] == '=')
+            return std::string(parameter.substr(name.size() + 1));
+        query.remove_prefix(std::min(parameter.size() + 1, query.size()));
     }
     return {};
 }
@@ -179,18 +179,18 @@ std::string normalize_tiktok_url(const parsed_url& url)
     if (url.host != "tiktok.com" || segments.empty() || !segments[0].starts_with('@') ||
         !has_valid_chars_and_length(segments[0].substr(1), "_.", 2, 24))
         return {};
-    const auto person = "https://www.tiktok.com/" + segments[0];
+    const auto profile_url = "https://www.tiktok.com/" + segments[0];
     if (segments.size() == 1)
-        return person;
+        return profile_url;
     const bool is_post = segments.size() == 3 && (segments[1] == "video" || segments[1] == "photo") &&
                          has_valid_chars_and_length(segments[2], "", 10, 25);
-    return is_post ? person + "/" + segments[1] + "/" + segments[2] : std::string();
+    return is_post ? profile_url + "/" + segments[1] + "/" + segments[2] : std::string();
 }
 
 std::string normalize_github_url(const parsed_url& url)
 {
-    const bool is_there = url.host == "github.com" || url.host == "gist.github.com";
-    if (!is_there || url.segments.empty() || !has_valid_chars_and_length(url.segments[0], "-", 1, 39))
+    const bool is_github_host = url.host == "github.com" || url.host == "gist.github.com";
+    if (!is_github_host || url.segments.empty() || !has_valid_chars_and_length(url.segments[0], "-", 1, 39))
         return {};
     return "https://" + url.host + url.rest;
 }
@@ -245,17 +245,17 @@ std::string_view to_string(link_type type)
     return link_type_names.name_of(type);
 }
 
-std::optional<link_type> parse_link_type(std::string_view word)
+std::optional<link_type> parse_link_type(std::string_view name)
 {
-    return link_type_names.find(word);
+    return link_type_names.find(name);
 }
 
-link_type validate_link_type(std::string_view word, const std::string& field)
+link_type validate_link_type(std::string_view name, const std::string& field)
 {
     std::vector<std::string_view> accepted;
-    for (const auto& known : link_type_names.all)
-        accepted.push_back(known.second);
-    return parse_link_type(site::validate_one_of(word, field, accepted)).value();
+    for (const auto& type_name : link_type_names.all)
+        accepted.push_back(type_name.second);
+    return parse_link_type(site::validate_one_of(name, field, accepted)).value();
 }
 
 const std::vector<link_type>& all_link_types()
@@ -268,16 +268,16 @@ const std::vector<link_type>& all_link_types()
 std::string validate_link(
     std::string_view text, const std::vector<link_type>& allowed, const std::string& field)
 {
-    auto written = input::clean_text(text);
-    const bool is_name = written.starts_with('@') &&
+    auto cleaned_text = input::clean_text(text);
+    const bool is_name = cleaned_text.starts_with('@') &&
                          std::find(allowed.begin(), allowed.end(), link_type::telegram) != allowed.end();
     if (is_name)
-        written = "t.me/" + written.substr(1);
-    if (const auto parts = written.size() <= max_link_length ? parse_link(written) : std::nullopt)
+        cleaned_text = "t.me/" + cleaned_text.substr(1);
+    if (const auto parts = cleaned_text.size() <= max_link_length ? parse_link(cleaned_text) : std::nullopt)
         for (const auto kind : allowed)
             if (auto found = normalize_url(kind, *parts); !found.empty())
                 return found;
-    throw site::invalid(field, input::error_message{std::string(say("Enter a link such as {examples}")),
+    throw site::invalid(field, input::error_message{std::string(msg("Enter a link such as {examples}")),
                                    {{"examples", link_examples(allowed)}}});
 }
 

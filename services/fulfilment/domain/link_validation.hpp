@@ -20,9 +20,9 @@ enum class link_type
 
 // "t.me", "youtube", …: as the database and the API have them.
 std::string_view to_string(link_type type);
-std::optional<link_type> parse_link_type(std::string_view word);
+std::optional<link_type> parse_link_type(std::string_view name);
 // Throws `request_error` naming `field`.
-link_type validate_link_type(std::string_view word, const std::string& field);
+link_type validate_link_type(std::string_view name, const std::string& field);
 const std::vector<link_type>& all_link_types();
 
 // Returns the normalized link: "https://t.me/coursegate/15". Accepts what people copy: with or without https, from the

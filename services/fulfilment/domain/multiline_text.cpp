@@ -11,7 +11,7 @@
 namespace coursegate::fulfilment {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 site::request_error text_validation_error(
     const std::string& field, std::string_view text, std::size_t max_length)
@@ -30,10 +30,10 @@ std::string validate_multiline_text(
     auto out = input::clean_lines(text);
     const auto length = site::utf8_length(out);
     if (length < min_length)
-        throw text_validation_error(field, say("This field is required."), max_length);
+        throw text_validation_error(field, msg("This field is required."), max_length);
     if (length > max_length)
         throw text_validation_error(
-            field, say("This text is too long. The limit is {max} characters."), max_length);
+            field, msg("This text is too long. The limit is {max} characters."), max_length);
     return out;
 }
 
@@ -51,8 +51,8 @@ std::vector<std::string> non_empty_lines(std::string_view text)
 
 std::string truncate_text(std::string_view text, std::size_t max_length)
 {
-    const auto kept = input::grapheme_prefix(text, max_length);
-    return std::string(kept) + (kept.size() < text.size() ? "…" : "");
+    const auto prefix = input::grapheme_prefix(text, max_length);
+    return std::string(prefix) + (prefix.size() < text.size() ? "…" : "");
 }
 
 } // namespace coursegate::fulfilment

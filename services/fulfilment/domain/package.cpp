@@ -13,7 +13,7 @@
 namespace coursegate::fulfilment {
 namespace {
 
-using texts::say;
+using texts::msg;
 using namespace std::chrono_literals;
 
 constexpr std::size_t max_lines = 20;
@@ -24,7 +24,7 @@ std::vector<std::string> validate_lines(std::vector<std::string> lines, const st
         line = site::validate_line(line, field, 200);
     std::erase(lines, "");
     if (lines.size() > max_lines)
-        throw site::validation_error(field, texts::say("Enter no more than 20 lines."));
+        throw site::validation_error(field, texts::msg("Enter no more than 20 lines."));
     return lines;
 }
 
@@ -39,7 +39,7 @@ site::request_error missing_field_error(const std::string& field)
 {
     auto out = site::request_error(
         site::error_kind::invalid, site::slug::missing_field, "This field is required.", field);
-    out.set_user_message({std::string(say("This field is required.")), {}});
+    out.set_user_message({std::string(msg("This field is required.")), {}});
     return out;
 }
 
@@ -48,8 +48,8 @@ site::request_error missing_field_error(const std::string& field)
 std::string_view file_too_large_text(const package& package)
 {
     return package.link_types.empty()
-               ? say("The file is larger than 5 MB. Compress it or upload only part of it.")
-               : say("The file is larger than 5 MB. Compress it, or send a link.");
+               ? msg("The file is larger than 5 MB. Compress it or upload only part of it.")
+               : msg("The file is larger than 5 MB. Compress it, or send a link.");
 }
 
 package validate_input(package package)
@@ -62,13 +62,13 @@ package validate_input(package package)
     package.features = validate_lines(std::move(package.features), "features");
     package.size_limits = validate_lines(std::move(package.size_limits), "size_limits");
     if (package.fields.size() > max_lines)
-        throw site::validation_error("fields", texts::say("A package can have up to 20 fields."));
+        throw site::validation_error("fields", texts::msg("A package can have up to 20 fields."));
     std::set<std::string> names;
     for (std::size_t i = 0; i < package.fields.size(); ++i) {
         const auto field = "fields[" + std::to_string(i) + "].name";
         package.fields[i].name = site::validate_line(package.fields[i].name, field, 50, 1);
         if (!names.insert(package.fields[i].name).second)
-            throw site::validation_error(field, texts::say("Field names must be unique."));
+            throw site::validation_error(field, texts::msg("Field names must be unique."));
     }
     validate_duration(package.lease, "lease_seconds", 5s, 7 * 24h);
     site::validate_range(package.max_attempts, "max_attempts", 1, 100);
@@ -90,8 +90,8 @@ submission validate_input(submission content, const package& package)
     content.file_name = site::validate_line(content.file_name, "file", 200);
     if (content.file.size() > max_file_bytes)
         throw site::invalid("file", input::error_message{std::string(file_too_large_text(package)), {}});
-    const bool wants_something = !package.link_types.empty() || package.accepts_file;
-    if (wants_something && !content.reply_to && content.address.empty() && content.file_name.empty())
+    const bool needs_link_or_file = !package.link_types.empty() || package.accepts_file;
+    if (needs_link_or_file && !content.reply_to && content.address.empty() && content.file_name.empty())
         throw missing_field_error(package.link_types.empty() ? "file" : "address");
     content.comment = validate_multiline_text(content.comment, "comment", 2000);
     if (content.reply_to && content.comment.empty())
@@ -107,7 +107,7 @@ submission validate_input(submission content, const package& package)
         if (text.empty() && field.is_required)
             throw missing_field_error(field.name);
     }
-    std::erase_if(content.fields, [](const auto& one) { return one.second.empty(); });
+    std::erase_if(content.fields, [](const auto& field) { return field.second.empty(); });
     return content;
 }
 

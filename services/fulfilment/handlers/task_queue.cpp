@@ -27,7 +27,7 @@ task_queue::task_queue(async::executor ex, db::pool& db) : executor_(ex), db_(db
         wake_waiting_workers();
         co_return work_poll;
     });
-    loops_.add("silent workers", [this] { return check_worker_liveness(); });
+    loops_.add("unresponsive workers", [this] { return check_worker_liveness(); });
 }
 
 async::task<void> task_queue::stop()
@@ -39,12 +39,12 @@ async::task<void> task_queue::stop()
 
 void task_queue::wake_waiting_workers()
 {
-    for (auto* const one : waiting_)
-        one->set();
+    for (auto* const waiter : waiting_)
+        waiter->set();
 }
 
 async::task<std::vector<task>> task_queue::wait_and_lease_tasks(
-    lease_filter what, lease_request params, std::chrono::seconds wait)
+    lease_filter filter, lease_request params, std::chrono::seconds wait)
 {
     struct waiter_guard // registered before the first query, so that no wake-up after it is missed
     {
@@ -57,16 +57,16 @@ async::task<std::vector<task>> task_queue::wait_and_lease_tasks(
         async::signal wakeup;
     };
     const bool can_wait = waiting_.size() < max_waiting_workers;
-    waiter_guard mine(waiting_, executor_);
+    waiter_guard waiter(waiting_, executor_);
     const auto deadline = std::chrono::steady_clock::now() + (can_wait ? std::min(wait, max_wait) : 0s);
     for (;;) {
-        auto given =
-            co_await db_.transact([&](db::transaction& tx) { return lease_tasks(tx, what, params); });
-        const auto rest = std::chrono::duration_cast<std::chrono::microseconds>(
+        auto leased_tasks =
+            co_await db_.transact([&](db::transaction& tx) { return lease_tasks(tx, filter, params); });
+        const auto time_left = std::chrono::duration_cast<std::chrono::microseconds>(
             deadline - std::chrono::steady_clock::now());
-        if (!given.empty() || rest <= 0us || is_stopping_)
-            co_return given;
-        const bool was_called = co_await mine.wakeup.wait_for(rest);
+        if (!leased_tasks.empty() || time_left <= 0us || is_stopping_)
+            co_return leased_tasks;
+        const bool was_called = co_await waiter.wakeup.wait_for(time_left);
         if (!was_called)
             co_return std::vector<task>();
     }
@@ -80,18 +80,19 @@ async::task<report_result> task_queue::submit_report(lease_report report)
 
 async::task<std::chrono::microseconds> task_queue::sweep_expired_leases()
 {
-    const auto taken = co_await db_.transact(
+    const auto reclaimed_count = co_await db_.transact(
         [](db::transaction& tx) { return reclaim_expired_leases(tx, expiry_batch_size); });
-    if (taken == expiry_batch_size)
+    if (reclaimed_count == expiry_batch_size)
         co_return 0us;
     wake_waiting_workers(); // no NOTIFY is sent when a failed task's retry delay ends
-    const auto at = co_await db_.transact([](db::transaction& tx) {
+    const auto next_due_at = co_await db_.transact([](db::transaction& tx) {
         return std::min(next_retry_time(tx).value_or(base::time_point::max()),
             next_lease_expiry(tx).value_or(base::time_point::max()));
     });
     const auto now = base::now();
-    co_return at < now + db::fallback_interval ? std::max(base::duration(at - now), min_poll_delay)
-                                               : db::fallback_interval;
+    co_return next_due_at < now + db::fallback_interval
+        ? std::max(base::duration(next_due_at - now), min_poll_delay)
+        : db::fallback_interval;
 }
 
 async::task<std::chrono::microseconds> task_queue::check_worker_liveness()

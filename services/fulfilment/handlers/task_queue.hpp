@@ -31,7 +31,7 @@ public:
     // Leases up to `params.max_tasks` tasks; returns none if no task came up within `wait`. If the worker disconnects
     // meanwhile, the tasks that it was just given stay leased until the lease expires.
     async::task<std::vector<task>> wait_and_lease_tasks(
-        lease_filter what, lease_request params, std::chrono::seconds wait);
+        lease_filter filter, lease_request params, std::chrono::seconds wait);
 
     async::task<report_result> submit_report(lease_report report);
 

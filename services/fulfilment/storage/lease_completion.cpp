@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(locked_task, (),
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_quote_length = 300; // characters of a result that a notification repeats
 
@@ -52,14 +52,15 @@ constexpr db::statement delete_cancelled_file{
     "fulfilment.delete_cancelled_file", "delete from fulfilment.files where task_id = $1"};
 
 events::notification_requested task_notification(const locked_task& task, const lease_end& ending,
-    const std::string& what, std::string_view heading, std::string_view text, const char* place)
+    const std::string& key_suffix, std::string_view heading, std::string_view text, const char* placeholder)
 {
     events::notification_requested out(events::sender::reply(), task.user_id,
-        "task/" + base::to_string(task.task_id) + "/" + what, heading, text, {{"title", task.title}});
+        "task/" + base::to_string(task.task_id) + "/" + key_suffix, heading, text, {{"title", task.title}});
     out.topic = "homework";
     if (!ending.message.empty())
-        out.values.emplace(place, truncate_text(site::markdown_to_text(ending.message), max_quote_length));
-    out.set_link(path_of_own_task(task.task_id), say("View"));
+        out.values.emplace(
+            placeholder, truncate_text(site::markdown_to_text(ending.message), max_quote_length));
+    out.set_link(path_of_own_task(task.task_id), msg("View"));
     out.course_id = task.course_id;
     return out;
 }
@@ -67,39 +68,39 @@ events::notification_requested task_notification(const locked_task& task, const 
 std::vector<events::envelope> lease_end_events(
     const locked_task& task, const lease_end& ending, task_state now)
 {
-    std::vector<events::envelope> news;
-    const auto because = site::cause_of(ending.by);
+    std::vector<events::envelope> envelopes;
+    const auto cause = site::cause_of(ending.by);
     if (now == task_state::done) {
-        task_completed done;
-        done.task_id = task.task_id;
-        done.number = task.number;
-        done.package_id = task.package_id;
-        done.title = task.title;
-        done.user_id = task.user_id;
-        done.course_id = task.course_id;
+        task_completed event;
+        event.task_id = task.task_id;
+        event.number = task.number;
+        event.package_id = task.package_id;
+        event.title = task.title;
+        event.user_id = task.user_id;
+        event.course_id = task.course_id;
         if (!ending.message.empty())
-            done.result = ending.message;
-        news.push_back(events::wrap(service, done, because));
-        const auto text = ending.message.empty() ? say("Open your submission to read the feedback.")
-                                                 : say("Feedback: {answer}");
-        news.push_back(events::wrap(service,
-            task_notification(task, ending, "done", say("“{title}”: review complete"), text, "answer"),
-            because));
+            event.result = ending.message;
+        envelopes.push_back(events::wrap(service, event, cause));
+        const auto text = ending.message.empty() ? msg("Open your submission to read the feedback.")
+                                                 : msg("Feedback: {answer}");
+        envelopes.push_back(events::wrap(service,
+            task_notification(task, ending, "done", msg("“{title}”: review complete"), text, "answer"),
+            cause));
     }
     else if (now == task_state::failed)
-        news.push_back(events::wrap(service,
+        envelopes.push_back(events::wrap(service,
             task_notification(task, ending, "failed/" + std::to_string(task.token),
-                say("“{title}”: review delayed"),
-                ending.message.empty() ? say("The course author will look into it.")
-                                       : say("The course author will look into it. Reason: {reason}"),
+                msg("“{title}”: review delayed"),
+                ending.message.empty() ? msg("The course author will look into it.")
+                                       : msg("The course author will look into it. Reason: {reason}"),
                 "reason"),
-            because));
+            cause));
     else if (now == task_state::cancelled && !ending.message.empty())
-        news.push_back(events::wrap(service,
-            task_notification(task, ending, "cancelled", say("“{title}”: submission cancelled"),
-                say("Reason: {reason}. This submission does not count toward your daily limit."), "reason"),
-            because));
-    return news;
+        envelopes.push_back(events::wrap(service,
+            task_notification(task, ending, "cancelled", msg("“{title}”: submission cancelled"),
+                msg("Reason: {reason}. This submission does not count toward your daily limit."), "reason"),
+            cause));
+    return envelopes;
 }
 
 } // namespace
@@ -129,15 +130,16 @@ task_trigger trigger_on_expiry(const locked_task& task)
 void end_lease(db::transaction& tx, const locked_task& task, const lease_end& ending)
 {
     const auto now = next_state(task.state, ending.trigger).value();
-    const bool was_a_try = ending.outcome == "failed" || (ending.outcome == "expired" && task.is_started);
-    const auto failed_attempt_count = task.failed_attempt_count + (was_a_try ? 1 : 0);
-    const bool rests_first = now == task_state::waiting && ending.outcome == "failed";
-    const auto rest =
-        rests_first
+    const bool counts_as_attempt =
+        ending.outcome == "failed" || (ending.outcome == "expired" && task.is_started);
+    const auto failed_attempt_count = task.failed_attempt_count + (counts_as_attempt ? 1 : 0);
+    const bool has_retry_delay = now == task_state::waiting && ending.outcome == "failed";
+    const auto delay_seconds =
+        has_retry_delay
             ? retry_delay_after(failed_attempt_count, std::chrono::seconds(task.retry_seconds)).count()
             : 0;
-    tx.exec_deferred(write_end, task.task_id, now, failed_attempt_count, rest, ending.outcome, ending.message,
-        task.state == task_state::leased);
+    tx.exec_deferred(write_end, task.task_id, now, failed_attempt_count, delay_seconds, ending.outcome,
+        ending.message, task.state == task_state::leased);
     if (now == task_state::cancelled)
         tx.exec_deferred(delete_cancelled_file, task.task_id);
     outbox::add_envelopes(tx, lease_end_events(task, ending, now));
@@ -173,8 +175,8 @@ bool try_correct_result(
         return true;
     outbox::add(tx, service,
         task_notification(*locked, {task_trigger::done, "done", result, by},
-            "corrected/" + base::to_string(base::new_uuid()), say("“{title}”: feedback updated"),
-            say("Feedback: {answer}"), "answer"),
+            "corrected/" + base::to_string(base::new_uuid()), msg("“{title}”: feedback updated"),
+            msg("Feedback: {answer}"), "answer"),
         site::cause_of(by));
     site::write_audit(tx, service, by, "task.correct", task_audit_target(locked->course_id, locked->number),
         nullptr, nullptr);

@@ -81,24 +81,24 @@ nlohmann::json package_audit_json(const package& package)
     return out;
 }
 
-void require_sold_quota_kept(db::transaction& tx, const package& before, const package& package)
+void require_sold_quota_kept(db::transaction& tx, const package& stored_package, const package& package)
 {
-    if (package.course_id != before.course_id)
+    if (package.course_id != stored_package.course_id)
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "A package cannot be moved to another course.", "course_id");
-    if (package.submissions_per_day < before.submissions_per_day &&
+    if (package.submissions_per_day < stored_package.submissions_per_day &&
         !tx.exec(select_bought, package.package_id).empty())
     {
-        auto no = site::request_error(site::error_kind::conflict, site::slug::invalid_value,
+        auto error = site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This package has already been sold with a higher daily limit. "
             "To lower the limit, create a new package.",
             "submissions_per_day");
-        no.set_user_message(
-            {std::string(texts::say(
+        error.set_user_message(
+            {std::string(texts::msg(
                  "This package has already been sold with a higher daily limit. To lower the limit, create "
                  "a new package.")),
                 {}});
-        throw no;
+        throw error;
     }
 }
 
@@ -107,8 +107,8 @@ void require_sold_quota_kept(db::transaction& tx, const package& before, const p
 package read_package(const pqxx::row& row)
 {
     auto out = db::read<package>(row);
-    for (const auto& word : db::get<std::vector<std::string>>(row, "link_types"))
-        if (const auto kind = parse_link_type(word))
+    for (const auto& type_name : db::get<std::vector<std::string>>(row, "link_types"))
+        if (const auto kind = parse_link_type(type_name))
             out.link_types.push_back(*kind);
     for (const auto& f : nlohmann::json::parse(db::get<std::string>(row, "asked")))
         out.fields.push_back({f.at("name").get<std::string>(), f.at("required").get<bool>()});
@@ -119,10 +119,10 @@ package read_package(const pqxx::row& row)
     return out;
 }
 
-std::vector<package> list_packages(db::transaction& tx, const site::staff_rights& may)
+std::vector<package> list_packages(db::transaction& tx, const site::staff_rights& rights)
 {
     std::vector<package> out;
-    for (const auto& r : tx.exec(select_packages, may.viewable_courses()))
+    for (const auto& r : tx.exec(select_packages, rights.viewable_courses()))
         out.push_back(read_package(r));
     return out;
 }
@@ -133,11 +133,11 @@ std::optional<package> find_package(db::transaction& tx, const base::uuid& packa
     return found.empty() ? std::nullopt : std::optional(read_package(found[0]));
 }
 
-package save_package(db::transaction& tx, const site::actor& by, const site::visitor& who, package wanted)
+package save_package(db::transaction& tx, const site::actor& by, const site::visitor& viewer, package draft)
 {
-    const auto may = site::rights_of(who);
-    auto validated = validate_input(std::move(wanted));
-    site::require_can_edit(may, validated.course_id, "course_id");
+    const auto rights = site::rights_of(viewer);
+    auto validated = validate_input(std::move(draft));
+    site::require_can_edit(rights, validated.course_id, "course_id");
     if (tx.exec(select_course, validated.course_id).empty())
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(validated.course_id) + " is not connected.", "course_id");
@@ -145,18 +145,18 @@ package save_package(db::transaction& tx, const site::actor& by, const site::vis
     const auto found = tx.exec(lock_package, validated.package_id);
     nlohmann::json before;
     if (!found.empty()) {
-        const auto old = read_package(found[0]);
-        site::require_can_edit(may, old.course_id, "course_id");
-        require_sold_quota_kept(tx, old, validated);
-        if (validated.submissions_per_day > old.submissions_per_day &&
+        const auto stored_package = read_package(found[0]);
+        site::require_can_edit(rights, stored_package.course_id, "course_id");
+        require_sold_quota_kept(tx, stored_package, validated);
+        if (validated.submissions_per_day > stored_package.submissions_per_day &&
             !tx.exec(select_free_package, validated.package_id).empty())
-            site::require_free_access(who, validated.course_id, "submissions_per_day");
-        before = package_audit_json(old);
+            site::require_free_access(viewer, validated.course_id, "submissions_per_day");
+        before = package_audit_json(stored_package);
     }
     else if (db::get<std::int64_t>(tx.exec(count_packages, validated.course_id)[0], "packages") >=
              max_packages)
         throw site::limit_reached("course_id",
-            {std::string(texts::say("A course can have up to {max} packages. Edit one you no longer sell.")),
+            {std::string(texts::msg("A course can have up to {max} packages. Edit one you no longer sell.")),
                 {{"max", std::to_string(max_packages)}}});
     if (found.empty())
         site::claim_item_id(tx, validated.package_id, "package_id");

@@ -51,27 +51,27 @@ constexpr db::statement select_stored_totals{"fulfilment.select_stored_totals", 
 void check_storage_quota(db::transaction& tx, const storage_limits& limits, const base::uuid& user_id,
     const base::uuid& package_id, bool counts_files, std::int64_t more_bytes)
 {
-    using texts::say;
+    using texts::msg;
     const auto stored = tx.exec(select_stored, user_id, package_id, counts_files);
     const auto check = [&](const char* column, std::int64_t limit, std::string_view text) {
         if (db::get<std::int64_t>(stored[0], column) + more_bytes <= limit * bytes_in_mb)
             return;
-        const input::error_message why{std::string(text), {{"n", std::to_string(limit)}}};
-        site::request_error no(site::error_kind::conflict, slug::storage_full, why.in_english());
-        no.set_user_message(why);
-        throw no;
+        const input::error_message message{std::string(text), {{"n", std::to_string(limit)}}};
+        site::request_error error(site::error_kind::conflict, slug::storage_full, message.in_english());
+        error.set_user_message(message);
+        throw error;
     };
     check("of_buyer", limits.buyer,
-        say("You have used all {n} MB of your file storage. Withdraw a pending submission or contact "
+        msg("You have used all {n} MB of your file storage. Withdraw a pending submission or contact "
             "the author. Files are deleted 90 days after a submission is closed."));
     check("of_package", limits.package,
-        say("This package has reached its {n} MB storage limit. Contact the author, who can ask the "
+        msg("This package has reached its {n} MB storage limit. Contact the author, who can ask the "
             "site administrator to raise it."));
     check("of_author", limits.author,
-        say("Packages by this author have reached their {n} MB storage limit. Contact the author, who "
+        msg("Packages by this author have reached their {n} MB storage limit. Contact the author, who "
             "can ask the site administrator to raise it."));
     check("of_all", limits.all,
-        say("The site has no storage left for submissions. Try again later or contact the author."));
+        msg("The site has no storage left for submissions. Try again later or contact the author."));
 }
 
 } // namespace

@@ -32,8 +32,8 @@ void recheck_storage_quota(db::transaction& tx, const storage_limits& limits, co
 // In bytes, as the limits count them: texts as they were last measured.
 struct storage_usage
 {
-    std::int64_t of_package = 0;
-    std::int64_t of_author = 0; // the course's author who stores most
+    std::int64_t package_bytes = 0;
+    std::int64_t author_bytes = 0; // the course's author who stores most
 };
 storage_usage load_storage_usage(db::transaction& tx, const base::uuid& package_id);
 

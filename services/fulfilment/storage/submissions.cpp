@@ -62,20 +62,22 @@ std::optional<buyer_day> read_quota_day(const pqxx::result& found)
     return buyer_day{db::get<std::string>(found[0], "day"), db::get<base::time_point>(found[0], "ends_at")};
 }
 
-buyer_day quota_day_at(base::time_point now, const buyer& who, const std::optional<buyer_day>& last)
+buyer_day quota_day_at(
+    base::time_point now, const buyer& buyer, const std::optional<buyer_day>& last_used_day)
 {
     site::reader reader;
-    reader.time_zone = who.time_zone;
+    reader.time_zone = buyer.time_zone;
     const buyer_day today{site::format_iso_date(now, reader), site::recent_day_starts(now, 1, reader).back()};
-    const auto last_here = last ? site::parse_day_range(last->date, reader) : std::nullopt;
-    return current_quota_day(now, last, today, last_here ? last_here->to : today.ends_at);
+    const auto last_day_range =
+        last_used_day ? site::parse_day_range(last_used_day->date, reader) : std::nullopt;
+    return current_quota_day(now, last_used_day, today, last_day_range ? last_day_range->to : today.ends_at);
 }
 
 std::vector<purchase> load_purchases(
-    db::transaction& tx, const buyer& who, const base::uuid& package_id, const buyer_day& day)
+    db::transaction& tx, const buyer& buyer, const base::uuid& package_id, const buyer_day& day)
 {
     std::vector<purchase> out;
-    for (const auto& row : tx.exec(select_purchases, who.user_id, package_id, day.date))
+    for (const auto& row : tx.exec(select_purchases, buyer.user_id, package_id, day.date))
         out.push_back({db::get<base::uuid>(row, "order_id"), db::get<base::time_point>(row, "since"),
             db::get_optional<base::time_point>(row, "until"), db::get<int>(row, "that_day"),
             db::get<int>(row, "in_all")});
@@ -89,34 +91,34 @@ site::request_error package_not_owned()
 
 // What the buyer is shown: no unit is left once the attempts are used up.
 quota effective_quota(
-    db::transaction& tx, const buyer& who, const package& package, const buyer_day& day, const quota& quota)
+    db::transaction& tx, const buyer& buyer, const package& package, const buyer_day& day, const quota& quota)
 {
     if (quota.left == 0)
         return quota;
     const auto failed_attempt_count = db::get<std::int64_t>(
-        tx.exec(count_tries, who.user_id, package.package_id, day.date)[0], "failed_attempt_count");
+        tx.exec(count_tries, buyer.user_id, package.package_id, day.date)[0], "failed_attempt_count");
     return cap_by_attempts_left(quota,
-        static_cast<int>(
-            attempts_per_unit * std::max(quota.a_day, package.submissions_per_day) - failed_attempt_count),
+        static_cast<int>(attempts_per_unit * std::max(quota.units_per_day, package.submissions_per_day) -
+                         failed_attempt_count),
         day);
 }
 
 // Call after the new task was inserted, under the lock of lock_day.
-void check_attempt_limit(db::transaction& tx, const buyer& who, const base::uuid& package_id,
+void check_attempt_limit(db::transaction& tx, const buyer& buyer, const base::uuid& package_id,
     const buyer_day& day, int submissions_per_day)
 {
     const auto limit = attempts_per_unit * submissions_per_day;
     if (db::get<std::int64_t>(
-            tx.exec(count_tries, who.user_id, package_id, day.date)[0], "failed_attempt_count") <= limit)
+            tx.exec(count_tries, buyer.user_id, package_id, day.date)[0], "failed_attempt_count") <= limit)
         return;
-    const input::error_message why{
-        std::string(texts::say(
+    const input::error_message message{
+        std::string(texts::msg(
             "You have reached the daily limit of {n} submissions, including cancelled ones. Try again "
             "tomorrow.")),
         {{"n", std::to_string(limit)}}};
-    site::request_error no(site::error_kind::conflict, slug::too_many_attempts, why.in_english());
-    no.set_user_message(why);
-    throw no;
+    site::request_error error(site::error_kind::conflict, slug::too_many_attempts, message.in_english());
+    error.set_user_message(message);
+    throw error;
 }
 
 void publish_homework_submitted(db::transaction& tx, const site::actor& by, const task& task)
@@ -134,82 +136,82 @@ void publish_homework_submitted(db::transaction& tx, const site::actor& by, cons
 } // namespace
 
 std::optional<owned_package> find_owned_package(
-    db::transaction& tx, const buyer& who, const base::uuid& package_id, base::time_point now)
+    db::transaction& tx, const buyer& buyer, const base::uuid& package_id, base::time_point now)
 {
     auto package = find_package(tx, package_id);
     if (!package)
         return std::nullopt;
-    const auto day = quota_day_at(now, who, read_quota_day(tx.exec(select_day, who.user_id, package_id)));
-    auto bought = load_purchases(tx, who, package_id, day);
+    const auto day = quota_day_at(now, buyer, read_quota_day(tx.exec(select_day, buyer.user_id, package_id)));
+    auto bought = load_purchases(tx, buyer, package_id, day);
     if (bought.empty())
         return std::nullopt;
-    const auto left = effective_quota(
-        tx, who, *package, day, compute_quota(std::move(bought), package->submissions_per_day, now, day));
-    return owned_package{std::move(*package), left};
+    const auto remaining_quota = effective_quota(
+        tx, buyer, *package, day, compute_quota(std::move(bought), package->submissions_per_day, now, day));
+    return owned_package{std::move(*package), remaining_quota};
 }
 
-std::vector<owned_package> list_owned_packages(db::transaction& tx, const buyer& who, base::time_point now)
+std::vector<owned_package> list_owned_packages(db::transaction& tx, const buyer& buyer, base::time_point now)
 {
     std::vector<owned_package> out;
-    for (const auto& r : tx.exec(select_items, who.user_id, now))
-        if (auto one = find_owned_package(tx, who, db::get<base::uuid>(r, "item_id"), now))
-            out.push_back(std::move(*one));
+    for (const auto& r : tx.exec(select_items, buyer.user_id, now))
+        if (auto owned = find_owned_package(tx, buyer, db::get<base::uuid>(r, "item_id"), now))
+            out.push_back(std::move(*owned));
     const auto end = [](const owned_package& owned) {
-        return owned.left.until.value_or(base::time_point::max());
+        return owned.quota.until.value_or(base::time_point::max());
     };
     std::sort(out.begin(), out.end(), [&](const owned_package& a, const owned_package& b) {
-        return std::make_pair(end(a), a.what.package_id) < std::make_pair(end(b), b.what.package_id);
+        return std::make_pair(end(a), a.package.package_id) < std::make_pair(end(b), b.package.package_id);
     });
     return out;
 }
 
-submission_result create_submission(db::transaction& tx, const site::actor& by, const buyer& who,
+submission_result create_submission(db::transaction& tx, const site::actor& by, const buyer& buyer,
     const submission_input& params, const storage_limits& limits, base::time_point now)
 {
     const auto package = find_package(tx, params.package_id);
     if (!package)
         throw package_not_owned();
     const auto content = validate_input(params.content, *package);
-    const auto last = read_quota_day(tx.exec(lock_day, who.user_id, package->package_id));
-    const auto day = quota_day_at(now, who, last);
-    const auto bought = load_purchases(tx, who, package->package_id, day);
+    const auto last_used_day = read_quota_day(tx.exec(lock_day, buyer.user_id, package->package_id));
+    const auto day = quota_day_at(now, buyer, last_used_day);
+    const auto bought = load_purchases(tx, buyer, package->package_id, day);
     if (bought.empty())
         throw package_not_owned();
 
     submission_result out;
-    out.left = compute_quota(bought, package->submissions_per_day, now, day);
+    out.quota = compute_quota(bought, package->submissions_per_day, now, day);
     bool is_new = false;
-    if (out.left.next_order_id) {
+    if (out.quota.next_order_id) {
         const auto due =
             package->due ? std::optional(static_cast<double>(package->due->count())) : std::nullopt;
-        is_new =
-            !tx.exec(insert_task, params.task_id, package->package_id, *out.left.next_order_id, who.user_id,
-                   day.date, content.address, content.comment, nlohmann::json(content.fields).dump(), due)
-                 .empty();
+        is_new = !tx.exec(insert_task, params.task_id, package->package_id, *out.quota.next_order_id,
+                        buyer.user_id, day.date, content.address, content.comment,
+                        nlohmann::json(content.fields).dump(), due)
+                      .empty();
     }
     if (is_new) {
-        check_attempt_limit(
-            tx, who, package->package_id, day, std::max(out.left.a_day, package->submissions_per_day));
+        check_attempt_limit(tx, buyer, package->package_id, day,
+            std::max(out.quota.units_per_day, package->submissions_per_day));
         // Asked before the insert too: a file that is rolled back has been written to the disk all the same.
-        require_storage_quota(tx, limits, who.user_id, package->package_id, std::ssize(content.file));
-        save_task_topic(tx, params.task_id, who.user_id, *package, content);
+        require_storage_quota(tx, limits, buyer.user_id, package->package_id, std::ssize(content.file));
+        save_task_topic(tx, params.task_id, buyer.user_id, *package, content);
         if (!content.file_name.empty()) {
             tx.exec(insert_file, params.task_id, content.file_name, db::bytea_param(content.file));
-            recheck_storage_quota(tx, limits, who.user_id, package->package_id);
+            recheck_storage_quota(tx, limits, buyer.user_id, package->package_id);
         }
-        if (!last || last->date != day.date || last->ends_at != day.ends_at)
-            tx.exec(update_day, who.user_id, package->package_id, day.date, day.ends_at);
-        out.left = effective_quota(tx, who, *package, day,
+        if (!last_used_day || last_used_day->date != day.date || last_used_day->ends_at != day.ends_at)
+            tx.exec(update_day, buyer.user_id, package->package_id, day.date, day.ends_at);
+        out.quota = effective_quota(tx, buyer, *package, day,
             compute_quota(
-                load_purchases(tx, who, package->package_id, day), package->submissions_per_day, now, day));
+                load_purchases(tx, buyer, package->package_id, day), package->submissions_per_day, now, day));
     }
-    out.created = find_own_task(tx, who.user_id, params.task_id);
+    out.created = find_own_task(tx, buyer.user_id, params.task_id);
     if (is_new) {
         publish_homework_submitted(tx, by, *out.created);
         wake_workers(tx);
     }
     else if (out.created ? out.created->package_id != package->package_id
-                         : out.left.next_order_id.has_value())
+                         : out.quota.next_order_id.has_value())
         throw site::request_error(site::error_kind::conflict, site::slug::duplicate,
             "This task_id belongs to another task.", "task_id");
     return out;

@@ -24,23 +24,23 @@ struct buyer
     base::uuid user_id{};
     std::string time_zone; // IANA name; an unknown one counts as UTC
 };
-inline buyer buyer_of(const site::visitor& who)
+inline buyer buyer_of(const site::visitor& viewer)
 {
-    return {who.user_id, who.time_zone};
+    return {viewer.user_id, viewer.time_zone};
 }
 
 struct owned_package
 {
-    package what;
-    quota left;
+    fulfilment::package package;
+    fulfilment::quota quota;
 };
 // The buyer's current and future packages, the first to end first. `now` decides what day it is.
 std::vector<owned_package> list_owned_packages(
-    db::transaction& tx, const buyer& who, base::time_point now = base::now());
+    db::transaction& tx, const buyer& buyer, base::time_point now = base::now());
 
 // Nothing if the buyer has never bought the package.
-std::optional<owned_package> find_owned_package(
-    db::transaction& tx, const buyer& who, const base::uuid& package_id, base::time_point now = base::now());
+std::optional<owned_package> find_owned_package(db::transaction& tx, const buyer& buyer,
+    const base::uuid& package_id, base::time_point now = base::now());
 
 struct submission_input
 {
@@ -52,7 +52,8 @@ struct submission_input
 struct submission_result
 {
     std::optional<task> created{}; // nothing: no unit is left
-    quota left; // the quota afterwards; `next_submission_at` says when the next unit is available
+    fulfilment::quota
+        quota; // the quota afterwards; `next_submission_at` says when the next unit is available
 };
 
 // Creates the task and publishes homework_submitted in one transaction. Only calls for the same buyer and package wait for each
@@ -60,7 +61,7 @@ struct submission_result
 // buyer does not have; conflict for a task_id that is taken, for an attempt beyond three times the day's units, and
 // for a storage quota that is used up. A crash before COMMIT leaves nothing; after COMMIT, a retry with the same input
 // finds its task.
-submission_result create_submission(db::transaction& tx, const site::actor& by, const buyer& who,
+submission_result create_submission(db::transaction& tx, const site::actor& by, const buyer& buyer,
     const submission_input& params, const storage_limits& limits = {}, base::time_point now = base::now());
 
 } // namespace coursegate::fulfilment

@@ -135,34 +135,34 @@ const db::due_condition lease_or_retry_is_ending{std::chrono::seconds(3), R"(
       where t.package_id = p.package_id and t.state = 'waiting' and t.available_at > now() - interval '6 seconds')
         <= now() + interval '3 seconds'))"};
 
-worker worker_of(const site::visitor& who, const std::string& name)
+worker worker_of(const site::visitor& viewer, const std::string& name)
 {
     worker out;
-    out.worker_id = who.api_key_id.value_or(who.user_id);
-    if (!who.user_id.is_nil())
-        out.user_id = who.user_id;
+    out.worker_id = viewer.api_key_id.value_or(viewer.user_id);
+    if (!viewer.user_id.is_nil())
+        out.user_id = viewer.user_id;
     out.name = name;
-    if (name.empty() && !who.api_key_id) // a person goes by their own name, a program by the name it sends
-        out.name = who.first_name + (who.last_name.empty() ? "" : " " + who.last_name);
+    if (name.empty() && !viewer.api_key_id) // a person goes by their own name, a program by the name it sends
+        out.name = viewer.first_name + (viewer.last_name.empty() ? "" : " " + viewer.last_name);
     if (out.name.empty())
-        out.name = who.program;
+        out.name = viewer.program;
     return out;
 }
 
-std::vector<task> lease_tasks(db::transaction& tx, const lease_filter& what, const lease_request& params)
+std::vector<task> lease_tasks(db::transaction& tx, const lease_filter& filter, const lease_request& params)
 {
     std::vector<task> out;
-    for (const auto& candidate :
-        tx.exec(select_packages_with_work, what.courses, what.package_id, what.category, what.task_id))
+    for (const auto& candidate : tx.exec(
+             select_packages_with_work, filter.courses, filter.package_id, filter.category, filter.task_id))
     {
         const auto capacity = params.max_tasks - std::ssize(out);
         if (capacity <= 0)
             break;
         for (const auto& r : tx.exec(claim_tasks, db::get<base::uuid>(candidate, "package_id"), capacity,
-                 params.who.worker_id, params.is_started, what.task_id))
+                 params.assignee.worker_id, params.is_started, filter.task_id))
             out.push_back(read_task(r));
     }
-    record_worker_seen(tx, params.who);
+    record_worker_seen(tx, params.assignee);
     return out;
 }
 
@@ -179,12 +179,12 @@ report_result apply_worker_report(db::transaction& tx, const lease_report& repor
     resume_for_late_result(tx, report, *task);
     if (!reporter_holds_lease(report, *task))
         return {handle_late_report(tx, report, *task), task->state};
-    const auto news = trigger_for_report(report, *task);
-    report_result out{report_outcome::accepted, next_state(task->state, news).value()};
-    if (news == task_trigger::extended)
+    const auto trigger = trigger_for_report(report, *task);
+    report_result out{report_outcome::accepted, next_state(task->state, trigger).value()};
+    if (trigger == task_trigger::extended)
         out.leased_until = read_time(tx.exec(extend_lease, report.task_id));
     else
-        end_lease(tx, *task, {news, lease_outcome_name(report.kind), report.message, report.by});
+        end_lease(tx, *task, {trigger, lease_outcome_name(report.kind), report.message, report.by});
     record_worker_seen(tx, {report.worker_id, {}, {}});
     return out;
 }
@@ -192,7 +192,7 @@ report_result apply_worker_report(db::transaction& tx, const lease_report& repor
 int reclaim_expired_leases(db::transaction& tx, int limit)
 {
     site::actor by;
-    by.who = service;
+    by.principal = service;
     const auto expired = tx.exec(select_expired, limit);
     for (const auto& r : expired) {
         const auto t = lock_task(tx, db::get<base::uuid>(r, "task_id")).value();

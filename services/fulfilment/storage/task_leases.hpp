@@ -29,7 +29,7 @@ struct worker
     std::optional<base::uuid> user_id{}; // the account that the worker belongs to
     std::string name;                    // empty: keep the stored name
 };
-worker worker_of(const site::visitor& who, const std::string& name = {});
+worker worker_of(const site::visitor& viewer, const std::string& name = {});
 
 // Which tasks a worker takes.
 struct lease_filter
@@ -42,12 +42,12 @@ struct lease_filter
 
 struct lease_request
 {
-    worker who;
+    worker assignee;
     int max_tasks = 1;
     bool is_started = true; // false: the worker will report later that it has begun
 };
 // Leases the oldest tasks first; the result may be empty.
-std::vector<task> lease_tasks(db::transaction& tx, const lease_filter& what, const lease_request& params);
+std::vector<task> lease_tasks(db::transaction& tx, const lease_filter& filter, const lease_request& params);
 
 // When the next retry delay ends; nothing: no task is delayed.
 std::optional<base::time_point> next_retry_time(db::transaction& tx);

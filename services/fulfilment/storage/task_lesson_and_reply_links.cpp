@@ -36,7 +36,7 @@ task load_reviewed_task(
     if (!found || found->package_id != package_id || found->state != task_state::done)
         throw site::invalid("reply_to",
             input::error_message{
-                std::string(texts::say("You can reply after your submission has been reviewed.")), {}});
+                std::string(texts::msg("You can reply after your submission has been reviewed.")), {}});
     return std::move(*found);
 }
 
@@ -56,7 +56,7 @@ void save_task_topic(db::transaction& tx, const base::uuid& task_id, const base:
         if (found == all.end())
             throw site::invalid(
                 "lesson_id", input::error_message{
-                                 std::string(texts::say("This lesson was not found in the course.")), {}});
+                                 std::string(texts::msg("This lesson was not found in the course.")), {}});
         tx.exec(insert_topic, task_id, content.lesson_id, found->title, content.reply_to);
     }
 }

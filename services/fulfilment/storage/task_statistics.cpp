@@ -35,18 +35,18 @@ task_counts read_counts(const pqxx::row& row)
 } // namespace
 
 std::vector<package_counts> task_counts_by_package(
-    db::transaction& tx, const site::staff_rights& may, base::time_point since)
+    db::transaction& tx, const site::staff_rights& rights, base::time_point since)
 {
     std::vector<package_counts> out;
-    for (const auto& r : tx.exec(select_counts, may.viewable_courses(), since, true))
+    for (const auto& r : tx.exec(select_counts, rights.viewable_courses(), since, true))
         out.push_back({db::get<base::uuid>(r, "package_id"), db::get<std::int64_t>(r, "course_id"),
             db::get<std::string>(r, "title"), read_counts(r)});
     return out;
 }
 
-task_counts total_task_counts(db::transaction& tx, const site::staff_rights& may, base::time_point since)
+task_counts total_task_counts(db::transaction& tx, const site::staff_rights& rights, base::time_point since)
 {
-    const auto rows = tx.exec(select_counts, may.viewable_courses(), since, false);
+    const auto rows = tx.exec(select_counts, rights.viewable_courses(), since, false);
     return rows.empty() ? task_counts() : read_counts(rows[0]);
 }
 

@@ -38,9 +38,9 @@ struct package_counts
 };
 // For the courses that the staff member sees, sorted by title. Omits packages without tasks.
 std::vector<package_counts> task_counts_by_package(
-    db::transaction& tx, const site::staff_rights& may, base::time_point since);
+    db::transaction& tx, const site::staff_rights& rights, base::time_point since);
 
 // The totals over those packages.
-task_counts total_task_counts(db::transaction& tx, const site::staff_rights& may, base::time_point since);
+task_counts total_task_counts(db::transaction& tx, const site::staff_rights& rights, base::time_point since);
 
 } // namespace coursegate::fulfilment

@@ -104,10 +104,10 @@ request_error task_not_found()
 }
 
 // Returns the task if the staff member may change it, else throws `request_error`.
-task load_editable_task(db::transaction& tx, const site::staff_rights& may, const base::uuid& task_id)
+task load_editable_task(db::transaction& tx, const site::staff_rights& rights, const base::uuid& task_id)
 {
-    auto out = load_visible_task(tx, may, task_id);
-    site::require_can_edit(may, out.course_id);
+    auto out = load_visible_task(tx, rights, task_id);
+    site::require_can_edit(rights, out.course_id);
     return out;
 }
 
@@ -161,16 +161,16 @@ void cancel_own_task(
 }
 
 std::vector<task> list_tasks(
-    db::transaction& tx, const site::staff_rights& may, const task_filter& filter, int limit)
+    db::transaction& tx, const site::staff_rights& rights, const task_filter& filter, int limit)
 {
-    return read_tasks(tx.exec(select_tasks, may.viewable_courses(), filter.package_id, filter.course_id,
+    return read_tasks(tx.exec(select_tasks, rights.viewable_courses(), filter.package_id, filter.course_id,
         filter.state, filter.worker_id, filter.user_id, filter.only_late, filter.before, limit));
 }
 
-task load_visible_task(db::transaction& tx, const site::staff_rights& may, const base::uuid& task_id)
+task load_visible_task(db::transaction& tx, const site::staff_rights& rights, const base::uuid& task_id)
 {
     const auto found = tx.exec(select_task, task_id);
-    if (found.empty() || !may.can_view(db::get<std::int64_t>(found[0], "course_id")))
+    if (found.empty() || !rights.can_view(db::get<std::int64_t>(found[0], "course_id")))
         throw task_not_found();
     return read_task(found[0]);
 }
@@ -181,9 +181,9 @@ std::vector<past_lease> past_leases(db::transaction& tx, const base::uuid& task_
 }
 
 void requeue_task(
-    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& task_id)
+    db::transaction& tx, const site::actor& by, const site::staff_rights& rights, const base::uuid& task_id)
 {
-    load_editable_task(tx, may, task_id);
+    load_editable_task(tx, rights, task_id);
     const auto locked = lock_task(tx, task_id).value();
     if (!next_state(locked.state, task_trigger::requeued))
         throw request_error(error_kind::conflict, slug::task_state,
@@ -195,10 +195,10 @@ void requeue_task(
         {{"state", base::name_of(locked.state)}}, {{"state", base::name_of(task_state::waiting)}});
 }
 
-void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
+void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& rights,
     const base::uuid& task_id, const std::string& reason)
 {
-    load_editable_task(tx, may, task_id);
+    load_editable_task(tx, rights, task_id);
     if (reason.empty())
         throw request_error(error_kind::invalid, site::slug::missing_field,
             "Enter a reason. The buyer will see it.", "reason");
@@ -209,7 +209,7 @@ void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_r
 void cancel_refunded_tasks(db::transaction& tx)
 {
     site::actor by;
-    by.who = service;
+    by.principal = service;
     for (const auto& r : tx.exec(select_refunded))
         cancel_queued_task(tx, by, db::get<base::uuid>(r, "task_id"));
 }
@@ -243,7 +243,7 @@ void merge_account_data(db::transaction& tx, const base::uuid& from, const base:
 void anonymize_user_tasks(db::transaction& tx, const base::uuid& user_id)
 {
     site::actor by;
-    by.who = "user/" + base::to_string(user_id);
+    by.principal = "user/" + base::to_string(user_id);
     for (const auto& r : tx.exec(select_open_of_buyer, user_id))
         try_cancel_task(tx, by, db::get<base::uuid>(r, "task_id"), "");
     tx.exec(clear_task_texts, user_id, base::new_uuid());

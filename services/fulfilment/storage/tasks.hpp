@@ -85,10 +85,10 @@ struct task_filter
 };
 // The tasks of the courses that the staff member sees, the newest first.
 std::vector<task> list_tasks(
-    db::transaction& tx, const site::staff_rights& may, const task_filter& filter, int limit);
+    db::transaction& tx, const site::staff_rights& rights, const task_filter& filter, int limit);
 
 // Throws `request_error` (not_found), also for a task of a course that the staff member may not see.
-task load_visible_task(db::transaction& tx, const site::staff_rights& may, const base::uuid& task_id);
+task load_visible_task(db::transaction& tx, const site::staff_rights& rights, const base::uuid& task_id);
 
 // A lease that has ended; past_leases() lists the oldest first.
 struct past_lease
@@ -105,8 +105,8 @@ std::vector<past_lease> past_leases(db::transaction& tx, const base::uuid& task_
 // if the task's state does not allow the change. cancel_task also rejects an empty reason. The buyer of a cancelled
 // task is notified, and gets the unit back for that day.
 void requeue_task(
-    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const base::uuid& task_id);
-void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
+    db::transaction& tx, const site::actor& by, const site::staff_rights& rights, const base::uuid& task_id);
+void cancel_task(db::transaction& tx, const site::actor& by, const site::staff_rights& rights,
     const base::uuid& task_id, const std::string& reason);
 // Cancels the waiting tasks of refunded orders. A review that has begun goes on.
 void cancel_refunded_tasks(db::transaction& tx);

@@ -13,7 +13,7 @@ namespace coursegate::fulfilment {
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement select_scores{"fulfilment.select_scores", R"(
     with active_leases as (
@@ -78,10 +78,10 @@ constexpr db::statement count_silent{"fulfilment.count_silent",
 } // namespace
 
 std::vector<worker_stats> list_worker_stats(
-    db::transaction& tx, const site::staff_rights& may, base::time_point since)
+    db::transaction& tx, const site::staff_rights& rights, base::time_point since)
 {
     std::vector<worker_stats> out;
-    for (const auto& r : tx.exec(select_scores, may.viewable_courses(), since)) {
+    for (const auto& r : tx.exec(select_scores, rights.viewable_courses(), since)) {
         auto& s = out.emplace_back(db::read<worker_stats>(r));
         if (const auto ms = db::get_optional<std::int64_t>(r, "p95"))
             s.p95 = std::chrono::milliseconds(*ms);
@@ -89,9 +89,9 @@ std::vector<worker_stats> list_worker_stats(
     return out;
 }
 
-void record_worker_seen(db::transaction& tx, const worker& seen)
+void record_worker_seen(db::transaction& tx, const worker& worker)
 {
-    tx.exec_deferred(upsert_worker, seen.worker_id, seen.user_id, seen.name);
+    tx.exec_deferred(upsert_worker, worker.worker_id, worker.user_id, worker.name);
 }
 
 int flag_unresponsive_workers(db::transaction& tx)
@@ -106,12 +106,12 @@ int flag_unresponsive_workers(db::transaction& tx)
             events::notification_requested notification(events::sender::school(),
                 db::get<base::uuid>(row, "user_id"),
                 "worker/" + base::to_string(id) + "/silent/" + base::to_iso8601(last_seen),
-                say("Reviewer not responding: {worker}"),
-                say("Last seen {when}. Their submissions are now available to other reviewers."),
+                msg("Reviewer not responding: {worker}"),
+                msg("Last seen {when}. Their submissions are now available to other reviewers."),
                 {{"worker", name}});
             notification.about_user_id = db::get_optional<base::uuid>(silent_worker, "user_id");
             notification.times = {{"when", last_seen}};
-            notification.set_link(path_of_tasks(), say("View submissions"));
+            notification.set_link(path_of_tasks(), msg("View submissions"));
             notification.course_id = db::get<std::int64_t>(row, "course_id");
             outbox::add(tx, service, notification);
         }
@@ -127,9 +127,9 @@ void notify_pending_reviews(db::transaction& tx)
             db::get<base::uuid>(row, "user_id"),
             "work/" + std::to_string(course_id) + "/" +
                 base::to_iso8601(db::get<base::time_point>(row, "notified_at")),
-            say("Homework is awaiting review"), say("“{course}”: {n} awaiting review"),
+            msg("Homework is awaiting review"), msg("“{course}”: {n} awaiting review"),
             {{"course", db::get<std::string>(row, "title")}, {"n", std::to_string(db::get<int>(row, "n"))}});
-        notification.set_link(path_of_tasks(), say("View submissions"));
+        notification.set_link(path_of_tasks(), msg("View submissions"));
         notification.course_id = course_id;
         outbox::add(tx, service, notification);
     }

@@ -37,10 +37,10 @@ BOOST_DESCRIBE_STRUCT(worker_stats, (),
 
 // Covers work since `since` in the courses that the staff member sees; the busiest first.
 std::vector<worker_stats> list_worker_stats(
-    db::transaction& tx, const site::staff_rights& may, base::time_point since);
+    db::transaction& tx, const site::staff_rights& rights, base::time_point since);
 
 // Records that the worker was seen. Writes the row at most once a second.
-void record_worker_seen(db::transaction& tx, const worker& seen);
+void record_worker_seen(db::transaction& tx, const worker& worker);
 
 // Marks workers as unresponsive that let a lease expire and have not called for two lease periods, and notifies the
 // reviewers of the affected courses. Returns how many workers are unresponsive now.

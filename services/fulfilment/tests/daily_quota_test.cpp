@@ -23,11 +23,11 @@ base::time_point parse_time(const std::string& text)
 buyer_day quota_day_in_zone(
     const std::string& zone, base::time_point now, const std::optional<buyer_day>& last = {})
 {
-    site::reader r;
-    r.time_zone = zone;
-    const buyer_day today{site::format_iso_date(now, r), site::recent_day_starts(now, 1, r).back()};
+    site::reader viewer;
+    viewer.time_zone = zone;
+    const buyer_day today{site::format_iso_date(now, viewer), site::recent_day_starts(now, 1, viewer).back()};
     return current_quota_day(
-        now, last, today, last ? site::parse_day_range(last->date, r)->to : today.ends_at);
+        now, last, today, last ? site::parse_day_range(last->date, viewer)->to : today.ends_at);
 }
 
 // Somebody who takes every unit that they can get.
@@ -42,10 +42,10 @@ public:
     {
         day_ = quota_day_in_zone(zone, now, last_);
         auto counted = bought_;
-        for (auto& p : counted) {
-            p.used_that_day = used_[p.order_id][day_.date];
-            for (const auto& [date, n] : used_[p.order_id])
-                p.used += n;
+        for (auto& purchase : counted) {
+            purchase.used_that_day = used_[purchase.order_id][day_.date];
+            for (const auto& [date, n] : used_[purchase.order_id])
+                purchase.used += n;
         }
         return compute_quota(counted, units_a_day_, now, day_);
     }
@@ -162,10 +162,10 @@ TEST_CASE("changing the time zone repeatedly yields no more units than were boug
     for (unsigned seed = 1; seed <= 20; ++seed) {
         INFO("seed " << seed);
         std::mt19937 random(seed);
-        const auto p = make_purchase("2026-03-15T07:20:00Z", "2026-04-14T07:20:00Z");
-        greedy_buyer anna(2, {p});
+        const auto purchase = make_purchase("2026-03-15T07:20:00Z", "2026-04-14T07:20:00Z");
+        greedy_buyer anna(2, {purchase});
         std::multiset<base::time_point> taken;
-        for (auto now = p.since; now < *p.until; now += 1h)
+        for (auto now = purchase.since; now < *purchase.until; now += 1h)
             for (int n = anna.use_all_units(now, zones[random() % zones.size()]); n > 0; --n)
                 taken.insert(now);
         CHECK(taken.size() <= 60);

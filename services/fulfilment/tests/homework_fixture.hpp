@@ -23,7 +23,7 @@ inline site::visitor test_admin()
 inline site::actor test_actor()
 {
     site::actor out;
-    out.who = "user/clara";
+    out.principal = "user/clara";
     return out;
 }
 
@@ -68,11 +68,11 @@ public:
             uuid_text(out.user_id) + "@example.org', 'sign-in/google')");
         return out;
     }
-    void sell_package(const buyer& to, const std::string& since = "now() - interval '1 hour'",
+    void sell_package(const buyer& buyer, const std::string& since = "now() - interval '1 hour'",
         const std::string& until = "null")
     {
-        sql("insert into billing.test_goods values (gen_random_uuid(), '" + uuid_text(to.user_id) + "', '" +
-            uuid_text(reviews.package_id) + "', 5, " + since + ", " + until + ")");
+        sql("insert into billing.test_goods values (gen_random_uuid(), '" + uuid_text(buyer.user_id) +
+            "', '" + uuid_text(reviews.package_id) + "', 5, " + since + ", " + until + ")");
     }
 
     submission_input make_submission() const
@@ -83,30 +83,35 @@ public:
         out.content.comment = "Please look at the second exercise.";
         return out;
     }
-    submission_result submit_homework(const buyer& who) { return submit_homework(who, make_submission()); }
-    submission_result submit_homework(const buyer& who, const submission_input& input)
+    submission_result submit_homework(const buyer& buyer)
     {
-        return transact([&](db::transaction& tx) { return create_submission(tx, test_actor(), who, input); });
+        return submit_homework(buyer, make_submission());
+    }
+    submission_result submit_homework(const buyer& buyer, const submission_input& input)
+    {
+        return transact(
+            [&](db::transaction& tx) { return create_submission(tx, test_actor(), buyer, input); });
     }
     // For a new buyer with a large enough quota.
     void add_tasks(int count)
     {
         for (int i = 0; i < count; i += reviews.submissions_per_day) {
-            const auto who = add_buyer();
-            sell_package(who);
+            const auto buyer = add_buyer();
+            sell_package(buyer);
             for (int n = i; n < std::min(count, i + reviews.submissions_per_day); ++n)
-                submit_homework(who);
+                submit_homework(buyer);
         }
     }
 
-    std::vector<task> lease_tasks_as(const worker& who, int limit = 1)
+    std::vector<task> lease_tasks_as(const worker& worker, int limit = 1)
     {
-        return transact([&](db::transaction& tx) { return lease_tasks(tx, {}, {who, limit}); });
+        return transact([&](db::transaction& tx) { return lease_tasks(tx, {}, {worker, limit}); });
     }
     report_result send_report(
-        const worker& who, const task& task, report_kind word, const std::string& message = "")
+        const worker& worker, const task& task, report_kind kind, const std::string& message = "")
     {
-        const lease_report report{task.task_id, task.token, who.worker_id, {}, word, message, test_actor()};
+        const lease_report report{
+            task.task_id, task.token, worker.worker_id, {}, kind, message, test_actor()};
         return transact([&](db::transaction& tx) { return apply_worker_report(tx, report); });
     }
     task reload_task(const task& task)

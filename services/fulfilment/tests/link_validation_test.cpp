@@ -75,32 +75,32 @@ TEST_CASE("a package accepts each of its link types, and lists them when it reje
 
 TEST_CASE("a submission requires exactly what its package asks for")
 {
-    package p;
-    p.link_types = {link_type::github};
-    p.accepts_file = true;
-    p.fields = {{"Group", true}, {"Deadline", false}};
-    const auto wrong_field = [&](const submission& w) {
+    package package;
+    package.link_types = {link_type::github};
+    package.accepts_file = true;
+    package.fields = {{"Group", true}, {"Deadline", false}};
+    const auto wrong_field = [&](const submission& content) {
         try {
-            validate_input(w, p);
+            validate_input(content, package);
             return std::string();
         }
         catch (const site::request_error& no) {
             return no.slug() + " " + no.field();
         }
     };
-    submission w;
-    w.fields = {{"Group", "B2"}};
-    CHECK(wrong_field(w) == "missing_field address");
-    w.file_name = "homework.pdf";
-    w.file = "%PDF";
-    CHECK(wrong_field(w) == "");
-    w.fields = {{"Deadline", "Monday"}};
-    CHECK(wrong_field(w) == "missing_field Group");
-    w.fields = {{"Group", "B2"}, {"Grade", "5"}};
-    CHECK(wrong_field(w) == "unknown_field Grade");
-    w.fields.erase("Grade");
-    w.file.assign(max_file_bytes + 1, 'x');
-    CHECK(wrong_field(w) == "invalid_value file");
+    submission content;
+    content.fields = {{"Group", "B2"}};
+    CHECK(wrong_field(content) == "missing_field address");
+    content.file_name = "homework.pdf";
+    content.file = "%PDF";
+    CHECK(wrong_field(content) == "");
+    content.fields = {{"Deadline", "Monday"}};
+    CHECK(wrong_field(content) == "missing_field Group");
+    content.fields = {{"Group", "B2"}, {"Grade", "5"}};
+    CHECK(wrong_field(content) == "unknown_field Grade");
+    content.fields.erase("Grade");
+    content.file.assign(max_file_bytes + 1, 'x');
+    CHECK(wrong_field(content) == "invalid_value file");
 }
 
 TEST_CASE("a deceptive link is rejected in a submission, and is not linked in a comment or result")

@@ -57,14 +57,14 @@ public:
         return gateway.post(anna, "/homework/" + uuid_text(reviews.package_id),
             {{"once", uuid_text(base::new_uuid())}, {"address", address}, {"comment", comment}});
     }
-    std::string get_page(const site::visitor& who, const std::string& path)
+    std::string get_page(const site::visitor& viewer, const std::string& path)
     {
-        return gateway.get(who, path).text;
+        return gateway.get(viewer, path).text;
     }
-    static std::string redirect_target(const testkit::fake_gateway::test_response& a)
+    static std::string redirect_target(const testkit::fake_gateway::test_response& response)
     {
-        CHECK(a.status == 303);
-        return a.headers.get("Location").value_or("");
+        CHECK(response.status == 303);
+        return response.headers.get("Location").value_or("");
     }
 
     boost::asio::io_context loop;
@@ -83,193 +83,201 @@ public:
 
 TEST_CASE("a buyer submits a link, staff review it on the site, and the buyer reads the feedback", "[pages]")
 {
-    pages_fixture o;
+    pages_fixture fixture;
     testkit::avoid_midnight();
-    CHECK_THAT(o.get_page(o.anna, "/homework"),
+    CHECK_THAT(fixture.get_page(fixture.anna, "/homework"),
         Contains("Submissions left today: 2") && Contains("name=\"address\""));
 
-    const auto wrong = o.submit_link("t.me/school");
+    const auto wrong = fixture.submit_link("t.me/school");
     CHECK(wrong.status == 422);
     CHECK_THAT(wrong.text, Contains("id=\"address-wrong\">Enter a link such as github.com") &&
                                Contains("value=\"t.me/school\"") && Contains("Is the loop right?"));
 
-    const auto sent = o.redirect_target(o.submit_link("github.com/anna/loops"));
-    CHECK_THAT(o.get_page(o.anna, sent), Contains(">Sent</h1>"));
+    const auto sent = fixture.redirect_target(fixture.submit_link("github.com/anna/loops"));
+    CHECK_THAT(fixture.get_page(fixture.anna, sent), Contains(">Sent</h1>"));
 
-    CHECK_THAT(o.get_page(o.clara, "/admin/homework"), Contains("github.com/anna/loops"));
-    const auto task = o.redirect_target(o.gateway.post(o.clara, "/admin/homework/next", {}));
-    const auto token = o.query_value("select token from fulfilment.tasks");
-    CHECK_THAT(
-        o.get_page(o.clara, task), Contains("value=\"" + token + "\"") && Contains("Is the loop right?"));
-    CHECK_THAT(o.get_page(o.anna, sent), Contains(">In review</h1>"));
-    CHECK(o.gateway.post(o.clara, task + "/result", {{"token", token}, {"word", "done"}, {"result", " \n"}})
+    CHECK_THAT(fixture.get_page(fixture.clara, "/admin/homework"), Contains("github.com/anna/loops"));
+    const auto task =
+        fixture.redirect_target(fixture.gateway.post(fixture.clara, "/admin/homework/next", {}));
+    const auto token = fixture.query_value("select token from fulfilment.tasks");
+    CHECK_THAT(fixture.get_page(fixture.clara, task),
+        Contains("value=\"" + token + "\"") && Contains("Is the loop right?"));
+    CHECK_THAT(fixture.get_page(fixture.anna, sent), Contains(">In review</h1>"));
+    CHECK(fixture.gateway
+              .post(fixture.clara, task + "/result",
+                  {{"token", token}, {"decision", "done"}, {"result", " \n"}})
               .status == 422);
-    o.redirect_target(o.gateway.post(o.clara, task + "/result",
-        {{"token", token}, {"word", "done"}, {"result", "It is.\r\nhttps://example.org/why"}}));
+    fixture.redirect_target(fixture.gateway.post(fixture.clara, task + "/result",
+        {{"token", token}, {"decision", "done"}, {"result", "It is.\r\nhttps://example.org/why"}}));
 
-    CHECK_THAT(o.get_page(o.anna, sent),
+    CHECK_THAT(fixture.get_page(fixture.anna, sent),
         Contains(">Done</h1>") && Contains(">It is.<") && Contains("href=\"https://example.org/why\""));
-    CHECK_THAT(o.get_page(o.anna, "/homework"), Contains("Submissions left today: 1") && Contains("It is."));
-    CHECK_THAT(o.get_page(o.clara, task), Contains("Edit feedback"));
+    CHECK_THAT(fixture.get_page(fixture.anna, "/homework"),
+        Contains("Submissions left today: 1") && Contains("It is."));
+    CHECK_THAT(fixture.get_page(fixture.clara, task), Contains("Edit feedback"));
     for (int click = 0; click < 2; ++click)
-        o.redirect_target(o.gateway.post(o.clara, task + "/result",
-            {{"token", token}, {"word", "correct"}, {"result", "It is **not**."}}));
-    CHECK_THAT(o.get_page(o.anna, sent), Contains("It is <strong>not</strong>."));
+        fixture.redirect_target(fixture.gateway.post(fixture.clara, task + "/result",
+            {{"token", token}, {"decision", "correct"}, {"result", "It is **not**."}}));
+    CHECK_THAT(fixture.get_page(fixture.anna, sent), Contains("It is <strong>not</strong>."));
     CHECK(
-        o.query_value(
+        fixture.query_value(
             "select count(*) from fulfilment.outbox where body like '%feedback updated%It is not.%'") == "1");
-    o.redirect_target(o.submit_link("github.com/anna/tables"));
-    CHECK_THAT(o.get_page(o.anna, "/homework"),
+    fixture.redirect_target(fixture.submit_link("github.com/anna/tables"));
+    CHECK_THAT(fixture.get_page(fixture.anna, "/homework"),
         Contains("You have reached your daily limit.") && !Contains("name=\"address\""));
-    CHECK(o.submit_link("github.com/anna/trees").status == 422);
-    CHECK(o.query_value("select count(*) from fulfilment.tasks") == "2");
+    CHECK(fixture.submit_link("github.com/anna/trees").status == 422);
+    CHECK(fixture.query_value("select count(*) from fulfilment.tasks") == "2");
 }
 
 TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback", "[pages]")
 {
-    pages_fixture o;
-    o.sql("create table learning.test_structure as select * from learning.v_structure;"
-          "insert into learning.test_structure values (5, 50, 1, 'Basics', 501, 1, 'Loops', 2, false),"
-          " (6, 60, 1, 'Other', 601, 1, 'Of another course', 2, false);"
-          "create or replace view learning.v_structure as select * from learning.test_structure");
-    const auto package = o.uuid_text(o.reviews.package_id);
-    const auto send = [&](const site::visitor& who, testkit::fake_gateway::fields entered) {
-        entered.emplace_back("once", o.uuid_text(base::new_uuid()));
-        return o.gateway.post(who, "/homework/" + package, entered);
+    pages_fixture fixture;
+    fixture.sql("create table learning.test_structure as select * from learning.v_structure;"
+                "insert into learning.test_structure values (5, 50, 1, 'Basics', 501, 1, 'Loops', 2, false),"
+                " (6, 60, 1, 'Other', 601, 1, 'Of another course', 2, false);"
+                "create or replace view learning.v_structure as select * from learning.test_structure");
+    const auto package = fixture.uuid_text(fixture.reviews.package_id);
+    const auto send = [&](const site::visitor& viewer, testkit::fake_gateway::fields entered) {
+        entered.emplace_back("once", fixture.uuid_text(base::new_uuid()));
+        return fixture.gateway.post(viewer, "/homework/" + package, entered);
     };
-    CHECK_THAT(o.get_page(o.anna, "/homework?package=" + package + "&lesson=501"),
+    CHECK_THAT(fixture.get_page(fixture.anna, "/homework?package=" + package + "&lesson=501"),
         Contains("value=\"501\" selected>Loops") && !Contains("Of another course"));
-    CHECK_THAT(send(o.anna, {{"address", "github.com/anna/loops"}, {"lesson", "601"}}).text,
+    CHECK_THAT(send(fixture.anna, {{"address", "github.com/anna/loops"}, {"lesson", "601"}}).text,
         Contains("id=\"lesson-wrong\">This lesson was not found in the course."));
-    const auto sent =
-        o.redirect_target(send(o.anna, {{"address", "github.com/anna/loops"}, {"lesson", "501"}}));
-    const auto first = o.query_value("select task_id from fulfilment.tasks");
-    CHECK(
-        send(o.anna, {{"reply_to", first}, {"comment", "Well?"}}).status == 400); // there is no feedback yet
+    const auto sent = fixture.redirect_target(
+        send(fixture.anna, {{"address", "github.com/anna/loops"}, {"lesson", "501"}}));
+    const auto first = fixture.query_value("select task_id from fulfilment.tasks");
+    CHECK(send(fixture.anna, {{"reply_to", first}, {"comment", "Well?"}}).status ==
+          400); // there is no feedback yet
 
-    const auto taken = o.lease_tasks_as(o.wanda).at(0);
+    const auto taken = fixture.lease_tasks_as(fixture.wanda).at(0);
     CHECK(taken.lesson_id == 501);
     const auto* on_home = "select coalesce(min(title || ' ' || path), '') from fulfilment.v_home_items"
                           " where user_id in (table fulfilment.v_home_item_users)";
-    CHECK(o.query_value(on_home).empty());
-    o.send_report(o.wanda, taken, report_kind::done, "Use for.");
-    CHECK(o.query_value(on_home) == "Loops /homework?task=" + first);
-    CHECK(o.query_value("select string_agg(distinct kind, ' ') from fulfilment.v_library_items") ==
+    CHECK(fixture.query_value(on_home).empty());
+    fixture.send_report(fixture.wanda, taken, report_kind::done, "Use for.");
+    CHECK(fixture.query_value(on_home) == "Loops /homework?task=" + first);
+    CHECK(fixture.query_value("select string_agg(distinct kind, ' ') from fulfilment.v_library_items") ==
           "homework_package submissions");
     const auto form =
-        o.query_value("select reply_path from fulfilment.v_lesson_tasks where answer = 'Use for.'");
-    CHECK_THAT(o.get_page(o.anna, sent), Contains("reply_to=" + first) && Contains("/lessons/501?course=5"));
+        fixture.query_value("select reply_path from fulfilment.v_lesson_tasks where answer = 'Use for.'");
+    CHECK_THAT(fixture.get_page(fixture.anna, sent),
+        Contains("reply_to=" + first) && Contains("/lessons/501?course=5"));
+    CHECK_THAT(fixture.get_page(fixture.anna, sent),
+        Contains("/help/ask?course=5&amp;lesson=501&amp;homework=" +
+                 fixture.query_value("select number from fulfilment.tasks") + "\""));
     CHECK_THAT(
-        o.get_page(o.anna, sent), Contains("/help/ask?course=5&amp;lesson=501&amp;homework=" +
-                                           o.query_value("select number from fulfilment.tasks") + "\""));
-    CHECK_THAT(o.get_page(o.anna, form), Contains("name=\"reply_to\"") && !Contains("name=\"lesson\""));
-    CHECK_THAT(send(o.anna, {{"reply_to", first}}).text, Contains("id=\"comment-wrong\""));
-    o.sell_package({o.clara.user_id, "UTC"});
-    const auto strangers = send(o.clara, {{"reply_to", first}, {"comment", "Whose is it?"}});
+        fixture.get_page(fixture.anna, form), Contains("name=\"reply_to\"") && !Contains("name=\"lesson\""));
+    CHECK_THAT(send(fixture.anna, {{"reply_to", first}}).text, Contains("id=\"comment-wrong\""));
+    fixture.sell_package({fixture.clara.user_id, "UTC"});
+    const auto strangers = send(fixture.clara, {{"reply_to", first}, {"comment", "Whose is it?"}});
     CHECK(strangers.status == 400);
     CHECK_THAT(strangers.text, !Contains("Use for."));
-    CHECK(o.query_value("select count(*) from fulfilment.tasks") == "1");
+    CHECK(fixture.query_value("select count(*) from fulfilment.tasks") == "1");
 
-    o.redirect_target(send(o.anna, {{"reply_to", first}, {"comment", "Why not while?"}}));
-    const auto reply = o.lease_tasks_as(o.wanda).at(0);
+    fixture.redirect_target(send(fixture.anna, {{"reply_to", first}, {"comment", "Why not while?"}}));
+    const auto reply = fixture.lease_tasks_as(fixture.wanda).at(0);
     CHECK(reply.reply_to == taken.task_id);
-    CHECK(o.query_value(on_home).empty());
+    CHECK(fixture.query_value(on_home).empty());
     CHECK(reply.address == taken.address);
     CHECK(
-        o.query_value(
+        fixture.query_value(
             "select string_agg(sent, ', ' order by number) from fulfilment.v_lesson_tasks where lesson_id = 501") ==
         taken.address + ", Why not while?");
-    CHECK_THAT(o.get_page(o.clara, "/admin/homework/tasks/" + o.uuid_text(reply.task_id)),
+    CHECK_THAT(fixture.get_page(fixture.clara, "/admin/homework/tasks/" + fixture.uuid_text(reply.task_id)),
         Contains("Use for.") && Contains("Loops"));
 }
 
 TEST_CASE(
     "a reviewer whose lease expires while writing loses no text, unless the task was reassigned", "[pages]")
 {
-    pages_fixture o;
-    o.redirect_target(o.submit_link("github.com/anna/loops"));
-    const auto task = o.redirect_target(o.gateway.post(o.clara, "/admin/homework/next", {}));
-    const auto token = o.query_value("select token from fulfilment.tasks");
-    o.advance_time("2 hours");
-    CHECK(o.expire_leases() == 1);
+    pages_fixture fixture;
+    fixture.redirect_target(fixture.submit_link("github.com/anna/loops"));
+    const auto task =
+        fixture.redirect_target(fixture.gateway.post(fixture.clara, "/admin/homework/next", {}));
+    const auto token = fixture.query_value("select token from fulfilment.tasks");
+    fixture.advance_time("2 hours");
+    CHECK(fixture.expire_leases() == 1);
     const auto give = [&] {
-        return o.gateway.post(
-            o.clara, task + "/result", {{"token", token}, {"word", "done"}, {"result", "All is well."}});
+        return fixture.gateway.post(fixture.clara, task + "/result",
+            {{"token", token}, {"decision", "done"}, {"result", "All is well."}});
     };
     SECTION("the task is unassigned")
     {
         CHECK(give().status == 303);
-        CHECK(o.query_value("select state from fulfilment.tasks") == "done");
+        CHECK(fixture.query_value("select state from fulfilment.tasks") == "done");
     }
     SECTION("the task is assigned to Willi")
     {
-        CHECK(o.lease_tasks_as(o.willi).size() == 1);
+        CHECK(fixture.lease_tasks_as(fixture.willi).size() == 1);
         const auto late = give();
         CHECK(late.status == 422);
         CHECK_THAT(late.text, Contains("All is well."));
-        CHECK(o.query_value("select state from fulfilment.tasks") == "leased");
+        CHECK(fixture.query_value("select state from fulfilment.tasks") == "leased");
     }
 }
 
 TEST_CASE("an author creates a package, and sees which number is invalid", "[pages]")
 {
-    pages_fixture o;
-    const auto path = "/admin/homework/packages/" + o.uuid_text(base::new_uuid());
+    pages_fixture fixture;
+    const auto path = "/admin/homework/packages/" + fixture.uuid_text(base::new_uuid());
     testkit::fake_gateway::fields entered{{"course", "5"}, {"title", "Consultation"},
         {"submissions_per_day", "0"}, {"lease_minutes", "60"}, {"max_attempts", "3"},
         {"needed_fields", "Group\r\nTopic"}, {"kind-any", "on"}};
-    const auto wrong = o.gateway.post(o.clara, path, entered);
+    const auto wrong = fixture.gateway.post(fixture.clara, path, entered);
     CHECK(wrong.status == 422);
     CHECK_THAT(wrong.text, Contains("“0”: enter a number from 1 to 1000.") && Contains("Topic</textarea>"));
     entered[2].second = "1";
-    CHECK(o.redirect_target(o.gateway.post(o.clara, path, entered)) == path);
-    CHECK_THAT(o.get_page(o.clara, path), Contains(">Topic</label>")); // as buyers see it
+    CHECK(fixture.redirect_target(fixture.gateway.post(fixture.clara, path, entered)) == path);
+    CHECK_THAT(fixture.get_page(fixture.clara, path), Contains(">Topic</label>")); // as buyers see it
     entered[0].second = "6";
-    CHECK(o.gateway.post(o.clara, path, entered).status >= 403); // somebody else's
+    CHECK(fixture.gateway.post(fixture.clara, path, entered).status >= 403); // somebody else's
 }
 
 TEST_CASE("a member with the homework permission is notified of a submission, and reviews it", "[team]")
 {
-    pages_fixture o;
-    const auto curator = testkit::team_member(o, 5, {"homework"});
-    const auto seller = testkit::team_member(o, 5, {"sales"});
+    pages_fixture fixture;
+    const auto curator = testkit::team_member(fixture, 5, {"homework"});
+    const auto seller = testkit::team_member(fixture, 5, {"sales"});
     const auto notified = [&](const std::string& later) {
-        o.advance_time(later);
-        o.sql("update fulfilment.backlog_notifications set notified_at = notified_at - interval '" + later +
-              "'");
-        o.transact(notify_pending_reviews);
-        return o.query_value(
+        fixture.advance_time(later);
+        fixture.sql("update fulfilment.backlog_notifications set notified_at = notified_at - interval '" +
+                    later + "'");
+        fixture.transact(notify_pending_reviews);
+        return fixture.query_value(
             "select count(*) from fulfilment.outbox where body like '%Homework is awaiting review%'");
     };
-    o.submit_link("github.com/ann/loops");
+    fixture.submit_link("github.com/ann/loops");
     CHECK(notified("9 minutes") == "0");
     CHECK(notified("2 minutes") == "1");
-    CHECK_THAT(o.query_value("select body from fulfilment.outbox order by id desc limit 1"),
-        Contains(o.uuid_text(curator.user_id)));
+    CHECK_THAT(fixture.query_value("select body from fulfilment.outbox order by id desc limit 1"),
+        Contains(fixture.uuid_text(curator.user_id)));
     CHECK(notified("1 hour") == "1");
     CHECK(notified("1 day") == "2");
 
-    CHECK(o.gateway.post(seller, "/admin/homework/next", {}).status == 403);
-    const auto task = o.redirect_target(o.gateway.post(curator, "/admin/homework/next", {}));
-    CHECK_THAT(o.get_page(curator, task), Contains("/result"));
-    CHECK(o.gateway.get(seller, task).status == 404);
-    CHECK_THAT(
-        o.get_page(curator, "/admin/homework"), !Contains("package") && Contains("/admin/homework/workers"));
-    CHECK_THAT(o.get_page(seller, "/admin/homework/packages"),
+    CHECK(fixture.gateway.post(seller, "/admin/homework/next", {}).status == 403);
+    const auto task = fixture.redirect_target(fixture.gateway.post(curator, "/admin/homework/next", {}));
+    CHECK_THAT(fixture.get_page(curator, task), Contains("/result"));
+    CHECK(fixture.gateway.get(seller, task).status == 404);
+    CHECK_THAT(fixture.get_page(curator, "/admin/homework"),
+        !Contains("package") && Contains("/admin/homework/workers"));
+    CHECK_THAT(fixture.get_page(seller, "/admin/homework/packages"),
         Contains("Reviews") && !Contains("/admin/homework/workers"));
-    CHECK(o.gateway.get(curator, "/admin/homework/packages/" + o.uuid_text(o.reviews.package_id)).status ==
-          404);
+    CHECK(fixture.gateway
+              .get(curator, "/admin/homework/packages/" + fixture.uuid_text(fixture.reviews.package_id))
+              .status == 404);
 
-    o.submit_link("github.com/ann/lists"); // the queue fills again
+    fixture.submit_link("github.com/ann/lists"); // the queue fills again
     CHECK(notified("11 minutes") == "3");
-    CHECK(o.gateway.call(seller, "POST", "/v1/tasks/lease", "{}").status == 403);
-    CHECK_THAT(o.gateway.call(curator, "POST", "/v1/tasks/lease", "{}").text, Contains("ann/lists"));
+    CHECK(fixture.gateway.call(seller, "POST", "/v1/tasks/lease", "{}").status == 403);
+    CHECK_THAT(fixture.gateway.call(curator, "POST", "/v1/tasks/lease", "{}").text, Contains("ann/lists"));
 }
 
 TEST_CASE("the gateway is told to read only a buyer's file", "[pages]")
 {
-    pages_fixture o;
-    const auto path = "/homework/" + o.query_value("select package_id from fulfilment.packages");
-    CHECK(o.gateway.call(o.anna, "OPTIONS", path).status == 204);
-    CHECK(o.gateway.call(o.clara, "OPTIONS", path).status == 404);
+    pages_fixture fixture;
+    const auto path = "/homework/" + fixture.query_value("select package_id from fulfilment.packages");
+    CHECK(fixture.gateway.call(fixture.anna, "OPTIONS", path).status == 204);
+    CHECK(fixture.gateway.call(fixture.clara, "OPTIONS", path).status == 404);
 }

@@ -64,20 +64,20 @@ public:
     std::map<std::int64_t, task_count> of_courses;
 
 private:
-    int random_below(int n) { return static_cast<int>(random_() % static_cast<unsigned>(n)); }
+    int random_below(int bound) { return static_cast<int>(random_() % static_cast<unsigned>(bound)); }
     base::time_point random_time_before(base::time_point than, int max_minutes)
     {
         return than - 1min * random_below(max_minutes);
     }
-    static std::string sql_literal(const std::optional<base::time_point>& t)
+    static std::string sql_literal(const std::optional<base::time_point>& time)
     {
-        return t ? "'" + base::to_iso8601(*t) + "'" : "null";
+        return time ? "'" + base::to_iso8601(*time) + "'" : "null";
     }
 
     void add_random_task()
     {
         constexpr const char* states[] = {"waiting", "leased", "done", "failed", "cancelled"};
-        const auto& p = packages_[static_cast<std::size_t>(random_below(2))];
+        const auto& package = packages_[static_cast<std::size_t>(random_below(2))];
         const std::string state = states[random_below(5)];
         const auto id = base::new_uuid();
         const auto created = random_time_before(now_, 60 * 24 * 45) - 1us * random_below(1'000'000);
@@ -90,43 +90,43 @@ private:
         sql_
             << "insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day, state, created_at, ended_at, due_at,"
                " worker_id, leased_at, leased_until) values ('"
-            << base::to_string(id) << "', '" << base::to_string(p.package_id)
+            << base::to_string(id) << "', '" << base::to_string(package.package_id)
             << "', gen_random_uuid(), gen_random_uuid(), '2026-01-01', '" << state << "', "
             << sql_literal(created) << ", " << sql_literal(ended) << ", " << sql_literal(due) << ", '"
             << base::to_string(holder) << "', now(), now());";
         if (state == "leased")
-            ++of_workers[{holder, p.course_id}].active_leases;
+            ++of_workers[{holder, package.course_id}].active_leases;
         if (created >= now_ - stats_period) {
-            auto& c = of_courses[p.course_id];
-            ++c.by_state[state];
+            auto& course_counts = of_courses[package.course_id];
+            ++course_counts.by_state[state];
             const bool is_late = due && (state == "done" ? *ended > *due : !ended && now_ > *due);
-            c.late += is_late ? 1 : 0;
+            course_counts.late += is_late ? 1 : 0;
             if (state == "done")
-                c.took.push_back(*ended - created);
+                course_counts.took.push_back(*ended - created);
         }
         for (int i = random_below(4); i > 0; --i)
-            add_random_lease(id, p.course_id, i == 1 && state == "done");
+            add_random_lease(id, package.course_id, i == 1 && state == "done");
     }
 
     void add_random_lease(const base::uuid& task_id, std::int64_t course_id, bool is_result)
     {
         constexpr const char* outcomes[] = {"failed", "expired", "cancelled"};
         const std::string outcome = is_result ? "done" : outcomes[random_below(3)];
-        const auto who = workers_[static_cast<std::size_t>(random_below(4))];
+        const auto worker_id = workers_[static_cast<std::size_t>(random_below(4))];
         const auto ended = random_time_before(now_, 60 * 24 * 45);
         const auto leased = ended - 1us * random_below(1'000'000'000);
         sql_
             << "insert into fulfilment.lease_results (token, task_id, worker_id, leased_at, ended_at, outcome) values ("
-            << ++token_ << ", '" << base::to_string(task_id) << "', '" << base::to_string(who) << "', "
+            << ++token_ << ", '" << base::to_string(task_id) << "', '" << base::to_string(worker_id) << "', "
             << sql_literal(leased) << ", " << sql_literal(ended) << ", '" << outcome << "');";
         if (ended < now_ - stats_period)
             return;
-        auto& w = of_workers[{who, course_id}];
-        ++w.ended;
-        w.done += outcome == "done" ? 1 : 0;
-        w.failed += outcome == "failed" || outcome == "expired" ? 1 : 0;
+        auto& worker_counts = of_workers[{worker_id, course_id}];
+        ++worker_counts.ended;
+        worker_counts.done += outcome == "done" ? 1 : 0;
+        worker_counts.failed += outcome == "failed" || outcome == "expired" ? 1 : 0;
         if (outcome == "done")
-            w.took.push_back(ended - leased);
+            worker_counts.took.push_back(ended - leased);
     }
 
     std::mt19937 random_;
@@ -137,41 +137,41 @@ private:
     std::ostringstream sql_;
 };
 
-void check_statistics(
-    homework_fixture& w, const random_history& past, const site::staff_rights& may, base::time_point now)
+void check_statistics(homework_fixture& fixture, const random_history& past, const site::staff_rights& rights,
+    base::time_point now)
 {
     std::map<base::uuid, random_history::worker_count> expected;
-    for (const auto& [key, one] : past.of_workers)
-        if (may.can_view(key.second)) {
+    for (const auto& [key, counts] : past.of_workers)
+        if (rights.can_view(key.second)) {
             auto& sum = expected[key.first];
-            sum.active_leases += one.active_leases;
-            sum.ended += one.ended;
-            sum.done += one.done;
-            sum.failed += one.failed;
-            sum.took.insert(sum.took.end(), one.took.begin(), one.took.end());
+            sum.active_leases += counts.active_leases;
+            sum.ended += counts.ended;
+            sum.done += counts.done;
+            sum.failed += counts.failed;
+            sum.took.insert(sum.took.end(), counts.took.begin(), counts.took.end());
         }
-    const auto scores =
-        w.transact([&](db::transaction& tx) { return list_worker_stats(tx, may, now - stats_period); });
+    const auto scores = fixture.transact(
+        [&](db::transaction& tx) { return list_worker_stats(tx, rights, now - stats_period); });
     CHECK(scores.size() == expected.size());
-    for (const auto& s : scores) {
-        const auto& e = expected[s.worker_id];
-        CHECK(s.active_leases == e.active_leases);
-        CHECK(s.leased == e.active_leases + e.ended);
-        CHECK(s.done == e.done);
-        CHECK(s.failed == e.failed);
-        CHECK(s.p95 == p95_of(e.took));
+    for (const auto& stats : scores) {
+        const auto& expected_counts = expected[stats.worker_id];
+        CHECK(stats.active_leases == expected_counts.active_leases);
+        CHECK(stats.leased == expected_counts.active_leases + expected_counts.ended);
+        CHECK(stats.done == expected_counts.done);
+        CHECK(stats.failed == expected_counts.failed);
+        CHECK(stats.p95 == p95_of(expected_counts.took));
     }
 
     random_history::task_count sum;
-    for (const auto& [course, one] : past.of_courses)
-        if (may.can_view(course)) {
-            for (const auto& [state, n] : one.by_state)
+    for (const auto& [course, counts] : past.of_courses)
+        if (rights.can_view(course)) {
+            for (const auto& [state, n] : counts.by_state)
                 sum.by_state[state] += n;
-            sum.late += one.late;
-            sum.took.insert(sum.took.end(), one.took.begin(), one.took.end());
+            sum.late += counts.late;
+            sum.took.insert(sum.took.end(), counts.took.begin(), counts.took.end());
         }
-    const auto found =
-        w.transact([&](db::transaction& tx) { return total_task_counts(tx, may, now - stats_period); });
+    const auto found = fixture.transact(
+        [&](db::transaction& tx) { return total_task_counts(tx, rights, now - stats_period); });
     CHECK(found.waiting == sum.by_state["waiting"]);
     CHECK(found.leased == sum.by_state["leased"]);
     CHECK(found.done == sum.by_state["done"]);
@@ -183,21 +183,21 @@ void check_statistics(
 
 void check_random_statistics(unsigned count)
 {
-    homework_fixture w;
-    auto other = w.reviews;
+    homework_fixture fixture;
+    auto other = fixture.reviews;
     other.package_id = base::new_uuid();
     other.course_id = 6;
-    w.transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), other); });
+    fixture.transact([&](db::transaction& tx) { save_package(tx, test_actor(), test_admin(), other); });
     site::staff_rights clara;
-    clara.own = {5};
+    clara.own_courses = {5};
     for (unsigned seed = 1; seed <= count; ++seed) {
         INFO("seed " << seed);
         const auto now = base::now();
-        const random_history past(seed, w.reviews, other, now);
-        w.sql(
+        const random_history past(seed, fixture.reviews, other, now);
+        fixture.sql(
             "truncate fulfilment.tasks, fulfilment.lease_results, fulfilment.workers cascade;" + past.sql());
-        check_statistics(w, past, site::all_rights(), now);
-        check_statistics(w, past, clara, now);
+        check_statistics(fixture, past, site::all_rights(), now);
+        check_statistics(fixture, past, clara, now);
     }
 }
 

@@ -24,14 +24,14 @@ TEST_CASE("a task changes state only as the table in task_state_machine.hpp says
         {{waiting, task_trigger::resumed}, leased},
         {{failed, task_trigger::resumed}, leased},
     };
-    for (const auto s : {waiting, leased, done, failed, cancelled})
-        for (const auto n : {task_trigger::leased, task_trigger::extended, task_trigger::done,
+    for (const auto state : {waiting, leased, done, failed, cancelled})
+        for (const auto trigger : {task_trigger::leased, task_trigger::extended, task_trigger::done,
                  task_trigger::attempt_failed, task_trigger::abandoned, task_trigger::cancelled,
                  task_trigger::requeued, task_trigger::resumed})
         {
-            INFO(coursegate::base::name_of(s) << ", news " << static_cast<int>(n));
-            const auto expected = legal.find({s, n});
-            CHECK(next_state(s, n) ==
+            INFO(coursegate::base::name_of(state) << ", trigger " << static_cast<int>(trigger));
+            const auto expected = legal.find({state, trigger});
+            CHECK(next_state(state, trigger) ==
                   (expected == legal.end() ? std::nullopt : std::optional(expected->second)));
         }
 }

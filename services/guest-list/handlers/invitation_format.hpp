@@ -19,9 +19,9 @@ std::string format_end_date(const site::page_translator& tr, const std::optional
 
 // The end of `day` in the author's time zone; nothing for an empty text. Throws `request_error` naming `field`, with
 // `error_text`, a catalogue key, if it is invalid or in the past.
-std::optional<base::time_point> parse_end_date(
-    const std::string& day, const site::visitor& who, const std::string& field, std::string_view error_text);
+std::optional<base::time_point> parse_end_date(const std::string& day, const site::visitor& viewer,
+    const std::string& field, std::string_view error_text);
 // The same for the field "until".
-std::optional<base::time_point> parse_end_date(const std::string& day, const site::visitor& who);
+std::optional<base::time_point> parse_end_date(const std::string& day, const site::visitor& viewer);
 
 } // namespace coursegate::guest_list

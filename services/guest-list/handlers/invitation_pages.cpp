@@ -15,28 +15,29 @@ using site::visitor;
 
 constexpr const char* own_path = "/invitations";
 
-async::task<http::response> render_my_invitations(db::pool& db, const site::pages& pages, const visitor& who)
+async::task<http::response> render_my_invitations(
+    db::pool& db, const site::pages& pages, const visitor& viewer)
 {
     const auto found =
-        co_await db.transact([&](db::transaction& tx) { return list_user_invitations(tx, who.user_id); });
-    const site::page_translator tr(pages, who);
+        co_await db.transact([&](db::transaction& tx) { return list_user_invitations(tx, viewer.user_id); });
+    const site::page_translator tr(pages, viewer);
     nlohmann::json data{{"none", found.empty()}, {"invitations", nlohmann::json::array()}};
-    for (const auto& one : found)
-        data["invitations"].push_back({{"course_title", one.course}, {"waits", one.is_pending},
-            {"until", one.until ? tr.format_last_day(*one.until) : std::string()},
-            {"path", own_path + ("/" + base::to_string(one.guest_id))}});
-    co_return to_response(pages.render_content("invitations", data, reader_of(who)));
+    for (const auto& invitation : found)
+        data["invitations"].push_back({{"course_title", invitation.course}, {"waits", invitation.is_pending},
+            {"until", invitation.until ? tr.format_last_day(*invitation.until) : std::string()},
+            {"path", own_path + ("/" + base::to_string(invitation.guest_id))}});
+    co_return to_response(pages.render_content("invitations", data, reader_of(viewer)));
 }
 
 // A crash before COMMIT changes nothing. After COMMIT, a resent form finds the invitation accepted, or gone.
 async::task<http::response> accept_or_decline_form(
-    db::pool& db, http::request& request, const visitor& who, bool accepts)
+    db::pool& db, http::request& request, const visitor& viewer, bool accepts)
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await db.transact([&](db::transaction& tx) {
-        (accepts ? accept_invitation : decline_invitation)(tx, by, who.user_id, id);
+        (accepts ? accept_invitation : decline_invitation)(tx, by, viewer.user_id, id);
     });
     co_return http::response::redirect(own_path);
 }
@@ -47,14 +48,14 @@ std::vector<site::inner_route> invitation_pages(db::pool& db, const site::pages&
 {
     return {
         {"GET", own_path,
-            [&](http::request&, const visitor& who) { return render_my_invitations(db, pages, who); }},
+            [&](http::request&, const visitor& viewer) { return render_my_invitations(db, pages, viewer); }},
         {"POST", "/invitations/{id}/decline",
-            [&](http::request& request, const visitor& who) {
-                return accept_or_decline_form(db, request, who, false);
+            [&](http::request& request, const visitor& viewer) {
+                return accept_or_decline_form(db, request, viewer, false);
             }},
         {"POST", "/invitations/{id}/accept",
-            [&](http::request& request, const visitor& who) {
-                return accept_or_decline_form(db, request, who, true);
+            [&](http::request& request, const visitor& viewer) {
+                return accept_or_decline_form(db, request, viewer, true);
             }},
     };
 }

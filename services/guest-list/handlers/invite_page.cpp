@@ -18,55 +18,55 @@ std::optional<invitation_ref> invitation_from_path(const link_context& ctx, cons
     return ctx.urls.parse_token(request.path_parameters.at("secret_token"));
 }
 
-http::response invitation_not_found_page(const link_context& ctx, const visitor& who)
+http::response invitation_not_found_page(const link_context& ctx, const visitor& viewer)
 {
     return to_response(
-        ctx.pages.render_content("invitation_not_found", nlohmann::json::object(), reader_of(who)), 404);
+        ctx.pages.render_content("invitation_not_found", nlohmann::json::object(), reader_of(viewer)), 404);
 }
 
 // Opening the page consumes no use: messengers open links for their previews, and a page elsewhere could send a
 // browser here to learn its owner's name.
 async::task<http::response> show_invitation(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto to = invitation_from_path(ctx, request);
-    if (!to)
-        co_return invitation_not_found_page(ctx, who);
+    const auto invitation = invitation_from_path(ctx, request);
+    if (!invitation)
+        co_return invitation_not_found_page(ctx, viewer);
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
-        if (to->is_personal && !who.user_id.is_nil())
+        if (invitation->is_personal && !viewer.user_id.is_nil())
             match_user_invitations(
-                tx, who.user_id); // the address was verified a moment ago, and its event is on the way
-        return load_invitation_card(tx, *to, who.user_id);
+                tx, viewer.user_id); // the address was verified a moment ago, and its event is on the way
+        return load_invitation_card(tx, *invitation, viewer.user_id);
     });
     if (!card)
-        co_return invitation_not_found_page(ctx, who);
+        co_return invitation_not_found_page(ctx, viewer);
 
-    const site::page_translator tr(ctx.pages, who);
-    const auto path = ctx.urls.path_of(*to);
+    const site::page_translator tr(ctx.pages, viewer);
+    const auto path = ctx.urls.path_of(*invitation);
     nlohmann::json data{{"headline", invitation_headline(tr, *card)},
         {"until", format_end_date(tr, card->until)},
         {"cover", card->cover_id ? "/covers/" + base::to_string(*card->cover_id) : std::string()},
         {"path", path}, {"is_" + std::string(base::name_of(card->state)), true},
-        {"sign_in", who.user_id.is_nil() ? "/login?next=" + base::percent_encode(path) : std::string()}};
-    co_return to_response(ctx.pages.render_content("invite", data, reader_of(who)));
+        {"sign_in", viewer.user_id.is_nil() ? "/login?next=" + base::percent_encode(path) : std::string()}};
+    co_return to_response(ctx.pages.render_content("invite", data, reader_of(viewer)));
 }
 
 // A crash before COMMIT consumes no use. After COMMIT, a resubmitted form finds the user already a guest.
 async::task<http::response> accept_invitation_form(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     site::submitted_form(request).reject_unread_fields();
-    const auto to = invitation_from_path(ctx, request);
-    if (!to)
-        co_return invitation_not_found_page(ctx, who);
-    const auto by = who.as_actor(request);
-    const bool is_in = co_await ctx.db.transact([&](db::transaction& tx) {
-        (to->is_personal ? accept_by_link : redeem_link)(tx, by, who.user_id, to->id);
-        const auto card = load_invitation_card(tx, *to, who.user_id);
+    const auto invitation = invitation_from_path(ctx, request);
+    if (!invitation)
+        co_return invitation_not_found_page(ctx, viewer);
+    const auto by = viewer.as_actor(request);
+    const bool has_joined = co_await ctx.db.transact([&](db::transaction& tx) {
+        (invitation->is_personal ? accept_by_link : redeem_link)(tx, by, viewer.user_id, invitation->id);
+        const auto card = load_invitation_card(tx, *invitation, viewer.user_id);
         return card && card->state == invitation_state::in;
     });
     // The invitation page explains why access was denied.
-    co_return http::response::redirect(is_in ? "/dashboard" : ctx.urls.path_of(*to));
+    co_return http::response::redirect(has_joined ? "/dashboard" : ctx.urls.path_of(*invitation));
 }
 
 } // namespace

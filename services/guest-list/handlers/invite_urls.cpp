@@ -12,10 +12,10 @@ constexpr std::size_t signature_bytes = 14; // 30 bytes in all, which base64 wri
 
 } // namespace
 
-std::string invite_urls::token_of(const invitation_ref& to) const
+std::string invite_urls::token_of(const invitation_ref& invitation) const
 {
-    const std::string id(to.id.bytes.begin(), to.id.bytes.end());
-    const auto signature = keys.hmac(to.is_personal ? "invited_guest" : "guest_link", id);
+    const std::string id(invitation.id.bytes.begin(), invitation.id.bytes.end());
+    const auto signature = keys.hmac(invitation.is_personal ? "invited_guest" : "guest_link", id);
     return base::to_base64url(id + signature.substr(0, signature_bytes));
 }
 

@@ -18,9 +18,9 @@ struct invite_urls
     const base::keyring& keys;
     std::string site_url; // APP_URL, without a slash at its end
 
-    std::string token_of(const invitation_ref& to) const; // 40 characters of base64url
-    std::string path_of(const invitation_ref& to) const { return "/invite/" + token_of(to); }
-    std::string url_of(const invitation_ref& to) const { return site_url + path_of(to); }
+    std::string token_of(const invitation_ref& invitation) const; // 40 characters of base64url
+    std::string path_of(const invitation_ref& invitation) const { return "/invite/" + token_of(invitation); }
+    std::string url_of(const invitation_ref& invitation) const { return site_url + path_of(invitation); }
     // Nothing for a text that token_of() has not written.
     std::optional<invitation_ref> parse_token(std::string_view token) const;
 };

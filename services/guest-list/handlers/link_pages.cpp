@@ -17,7 +17,7 @@ namespace coursegate::guest_list {
 namespace {
 
 using site::visitor;
-using texts::say;
+using texts::msg;
 
 // The form's fields as typed, to fill the form in again after an error.
 struct link_input
@@ -31,77 +31,78 @@ std::string link_page_path(const std::string& link_id)
     return "/admin/guests/links/" + link_id;
 }
 
-http::response render_staff_page(const link_context& ctx, const visitor& who, std::string_view page,
+http::response render_staff_page(const link_context& ctx, const visitor& viewer, std::string_view page,
     const nlohmann::json& data, int status = 200)
 {
-    auto part = ctx.pages.render_content(page, data, reader_of(who));
+    auto part = ctx.pages.render_content(page, data, reader_of(viewer));
     part.is_wide = true;
     return to_response(part, status);
 }
 
 // For share_invitation.part.html: the link, and a text with it for an email or a chat.
 nlohmann::json share_message_json(const link_context& ctx, const site::page_translator& tr,
-    const invitation_ref& to, const invitation_card& card)
+    const invitation_ref& invitation, const invitation_card& card)
 {
-    const auto url = ctx.urls.url_of(to);
-    const auto how =
-        tr.text(say("Open the link and accept the invitation to unlock all videos in the course."));
-    return {{"url", url}, {"text", invitation_headline(tr, card) + ". " + how + "\n" + url}};
+    const auto url = ctx.urls.url_of(invitation);
+    const auto instructions =
+        tr.text(msg("Open the link and accept the invitation to unlock all videos in the course."));
+    return {{"url", url}, {"text", invitation_headline(tr, card) + ". " + instructions + "\n" + url}};
 }
 
 async::task<http::response> show_link_form(
-    const link_context& ctx, const visitor& who, link_input entered, std::string error)
+    const link_context& ctx, const visitor& viewer, link_input form_values, std::string error)
 {
-    const auto known = co_await ctx.db.transact([&](db::transaction& tx) {
-        return site::active_course_titles(tx, rights_of(who).editable_courses());
+    const auto courses = co_await ctx.db.transact([&](db::transaction& tx) {
+        return site::active_course_titles(tx, rights_of(viewer).editable_courses());
     });
-    auto data = site::json_of(entered);
-    data["link_name"] = entered.name; // `name` is reserved for the current user on every page
+    auto data = site::json_of(form_values);
+    data["link_name"] = form_values.name; // `name` is reserved for the current user on every page
     data.erase("name");
-    data.update({{"error", error}, {"no_course", known.empty()}, {"max_redemptions", max_uses},
+    data.update({{"error", error}, {"no_course", courses.empty()}, {"max_redemptions", max_uses},
         {"once", base::to_string(base::new_uuid())}});
-    for (const auto& c : known)
+    for (const auto& c : courses)
         data["courses"].push_back({{"id", c.course_id}, {"title", c.title},
-            {"chosen", entered.course == std::to_string(c.course_id)}});
-    co_return render_staff_page(ctx, who, "new_link", data, error.empty() ? 200 : 422);
+            {"chosen", form_values.course == std::to_string(c.course_id)}});
+    co_return render_staff_page(ctx, viewer, "new_link", data, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> new_link_page(const link_context& ctx, http::request&, const visitor& who)
+async::task<http::response> new_link_page(const link_context& ctx, http::request&, const visitor& viewer)
 {
-    link_input usual;
-    usual.usage_limit = "10";
-    return show_link_form(ctx, who, usual, "");
+    link_input defaults;
+    defaults.usage_limit = "10";
+    return show_link_form(ctx, viewer, defaults, "");
 }
 
 // A crash before COMMIT makes no link. After COMMIT, the form that is sent again leads to the same link.
-async::task<http::response> new_link_form(const link_context& ctx, http::request& request, const visitor& who)
+async::task<http::response> new_link_form(
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, form);
-    const auto entered = site::read_fields<link_input>(form, {"name", "expires", "until"});
+    const auto call = site::form_idempotency_key(viewer, request, form);
+    const auto form_values = site::read_fields<link_input>(form, {"name", "expires", "until"});
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     std::string link_id;
     const auto error =
-        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
             guest_link params;
-            params.course_id = site::validate_stepik_id(entered.course, "course");
-            params.name = site::validate_line(entered.name, "name", max_name_length);
+            params.course_id = site::validate_stepik_id(form_values.course, "course");
+            params.name = site::validate_line(form_values.name, "name", max_name_length);
             params.usage_limit =
-                static_cast<int>(site::validate_number(entered.usage_limit, "usage_limit", 1, max_uses));
+                static_cast<int>(site::validate_number(form_values.usage_limit, "usage_limit", 1, max_uses));
             params.expires_at = parse_end_date(
-                entered.expires, who, "expires", say("The link expiry date must be today or later."));
-            params.until = parse_end_date(entered.until, who);
-            require_can_edit(who, params.course_id);
+                form_values.expires, viewer, "expires", msg("The link expiry date must be today or later."));
+            params.until = parse_end_date(form_values.until, viewer);
+            require_can_edit(viewer, params.course_id);
             const auto make = [&] {
                 return site::json_response(
-                    201, site::json_of(create_link(tx, by, who.user_id, params).link_id));
+                    201, site::json_of(create_link(tx, by, viewer.user_id, params).link_id));
             };
             link_id = nlohmann::json::parse(site::run_idempotent(tx, ctx.urls.keys, call, make).body)
                           .get<std::string>();
         }));
     if (!error.empty())
-        co_return co_await show_link_form(ctx, who, entered, error);
+        co_return co_await show_link_form(ctx, viewer, form_values, error);
     co_return http::response::redirect(link_page_path(link_id));
 }
 
@@ -113,95 +114,95 @@ nlohmann::json guest_row_json(
         {"day", tr.format_day(guest.arrived_at)}, {"is_" + std::string(base::name_of(guest.state)), true},
         {"who", !guest.name.empty() ? guest.name
                 : !email.empty()    ? email
-                                    : tr.text(say("Unnamed guest"))},
+                                    : tr.text(msg("Unnamed guest"))},
         {"email", guest.name.empty() ? std::string() : email}};
     contacts.add_to(out, guest.user_id, out["who"]);
     return out;
 }
 
-async::task<http::response> link_page(const link_context& ctx, http::request& request, const visitor& who)
+async::task<http::response> link_page(const link_context& ctx, http::request& request, const visitor& viewer)
 {
-    const invitation_ref to{false, site::path_uuid(request, "id")};
-    const auto permissions = rights_of(who);
+    const invitation_ref invitation{false, site::path_uuid(request, "id")};
+    const auto permissions = rights_of(viewer);
     guest_link link;
     std::vector<link_guest> session;
     site::contact_links contacts;
     guest_removal removal;
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
-        link = require_visible_link(tx, permissions, to.id);
-        session = list_link_guests(tx, to.id);
-        contacts = {tx, who, session, &link_guest::user_id, site::right::free_access};
+        link = require_visible_link(tx, permissions, invitation.id);
+        session = list_link_guests(tx, invitation.id);
+        contacts = {tx, viewer, session, &link_guest::user_id, site::right::free_access};
         removal = {tx, session};
-        return load_invitation_card(tx, to, {}).value();
+        return load_invitation_card(tx, invitation, {}).value();
     });
 
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const bool changes = permissions.can_edit(link.course_id);
     nlohmann::json data{{"link_name", link.name}, {"course_title", card.course},
         {"use_count", link.use_count}, {"usage_limit", link.usage_limit},
         {"expires", format_end_date(tr, link.expires_at)}, {"until", format_end_date(tr, link.until)},
         {"link_is_" + std::string(base::name_of(link.state)), true},
-        {"path", link_page_path(base::to_string(to.id))}, {"changes", changes},
+        {"path", link_page_path(base::to_string(invitation.id))}, {"changes", changes},
         {"may_close", changes && link.state == link_state::open}, {"none", session.empty()}};
     if (changes && link.state == link_state::open)
-        data["to_send"] = share_message_json(ctx, tr, to, card);
+        data["to_send"] = share_message_json(ctx, tr, invitation, card);
     for (const auto& g : session)
         removal.add_to(data["guests"].emplace_back(guest_row_json(tr, g, contacts)),
-            link_page_path(base::to_string(to.id)) + "/guests");
-    co_return render_staff_page(ctx, who, "guest_link", data);
+            link_page_path(base::to_string(invitation.id)) + "/guests");
+    co_return render_staff_page(ctx, viewer, "guest_link", data);
 }
 
 // The page of one email invitation. While it is pending, the page does not reveal whether an account exists.
 async::task<http::response> email_invitation_page(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
-    const invitation_ref to{true, site::path_uuid(request, "id")};
-    const auto permissions = rights_of(who);
+    const invitation_ref invitation{true, site::path_uuid(request, "id")};
+    const auto permissions = rights_of(viewer);
     guest guest;
     std::string holder;
     site::contact_links contacts;
     auto status = email_status::unasked;
     const auto card = co_await ctx.db.transact([&](db::transaction& tx) {
-        guest = require_visible_guest(tx, permissions, to.id);
-        holder = guest_account_label(tx, to.id);
-        contacts = {tx, who, std::vector{guest}, &guest::user_id, site::right::free_access};
-        status = invitation_email_status(tx, to.id);
-        return load_invitation_card(tx, to, {}).value();
+        guest = require_visible_guest(tx, permissions, invitation.id);
+        holder = guest_account_label(tx, invitation.id);
+        contacts = {tx, viewer, std::vector{guest}, &guest::user_id, site::right::free_access};
+        status = invitation_email_status(tx, invitation.id);
+        return load_invitation_card(tx, invitation, {}).value();
     });
 
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"email", guest.email}, {"course_title", card.course},
         {"until", format_end_date(tr, guest.until)}, {"is_" + std::string(base::name_of(card.state)), true}};
     contacts.add_to(data, guest.user_id, holder);
     if (card.state == invitation_state::open && permissions.can_edit(guest.course_id)) {
-        data["to_send"] = share_message_json(ctx, tr, to, card);
+        data["to_send"] = share_message_json(ctx, tr, invitation, card);
         if (ctx.can_send_email)
-            data["letter"] = {
-                {base::name_of(status), true}, {"action", "/admin/guest-emails/" + base::to_string(to.id)}};
+            data["letter"] = {{base::name_of(status), true},
+                {"action", "/admin/guest-emails/" + base::to_string(invitation.id)}};
     }
-    co_return render_staff_page(ctx, who, "email_invitation", data);
+    co_return render_staff_page(ctx, viewer, "email_invitation", data);
 }
 
 // Both changes are idempotent. A crash before COMMIT changes nothing.
 async::task<http::response> disable_link_form(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_await ctx.db.transact([&](db::transaction& tx) { disable_link(tx, by, rights_of(who), id); });
+    const auto by = viewer.as_actor(request);
+    co_await ctx.db.transact([&](db::transaction& tx) { disable_link(tx, by, rights_of(viewer), id); });
     co_return http::response::redirect(link_page_path(base::to_string(id)));
 }
 
 async::task<http::response> remove_link_guest_form(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto guest_id = site::path_uuid(request, "guest");
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await ctx.db.transact(
-        [&](db::transaction& tx) { remove_link_guest(tx, by, rights_of(who), id, guest_id); });
+        [&](db::transaction& tx) { remove_link_guest(tx, by, rights_of(viewer), id, guest_id); });
     co_return http::response::redirect(link_page_path(base::to_string(id)));
 }
 

@@ -33,10 +33,10 @@ base::time_point parse_future_time(std::string_view text, const std::string& fie
 }
 
 async::task<http::response> list_links_route(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const auto permissions = rights_of(who);
+    const auto permissions = rights_of(viewer);
     const auto found =
         co_await ctx.db.transact([&](db::transaction& tx) { return list_links(tx, permissions); });
     auto list = nlohmann::json::array();
@@ -46,11 +46,11 @@ async::task<http::response> list_links_route(
 }
 
 async::task<http::response> get_link_route(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    const auto permissions = rights_of(who);
+    const auto permissions = rights_of(viewer);
     const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
         auto out = link_json(ctx, permissions, require_visible_link(tx, permissions, id));
         out["guests"] = site::json_of(list_link_guests(tx, id));
@@ -60,7 +60,7 @@ async::task<http::response> get_link_route(
 }
 
 async::task<http::response> create_link_route(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     guest_link params;
@@ -71,34 +71,34 @@ async::task<http::response> create_link_route(
     params.expires_at = body.optional_text("expires_at", parse_future_time);
     params.until = body.optional_text("until", parse_future_time);
     body.reject_unread_fields();
-    const auto permissions = rights_of(who);
+    const auto permissions = rights_of(viewer);
     site::require_can_edit(permissions, params.course_id, "course_id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(
-            201, link_json(ctx, permissions, create_link(tx, by, who.user_id, params)));
+            201, link_json(ctx, permissions, create_link(tx, by, viewer.user_id, params)));
     });
 }
 
 async::task<http::response> disable_link_route(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, [&](db::transaction& tx) {
-        disable_link(tx, by, rights_of(who), id);
+        disable_link(tx, by, rights_of(viewer), id);
         return site::stored_response{204, ""};
     });
 }
 
 async::task<http::response> remove_link_guest_route(
-    const link_context& ctx, http::request& request, const visitor& who)
+    const link_context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto guest_id = site::path_uuid(request, "guest");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.urls.keys, request, by, [&](db::transaction& tx) {
-        remove_link_guest(tx, by, rights_of(who), id, guest_id);
+        remove_link_guest(tx, by, rights_of(viewer), id, guest_id);
         return site::stored_response{204, ""};
     });
 }

@@ -134,12 +134,12 @@ nlohmann::json guest_audit_json(const std::optional<base::uuid>& user_id)
 }
 
 void publish_entitlement_change(
-    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, const events::cause& because)
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, const events::cause& cause)
 {
     events::entitlement_changed event;
     event.user_id = user_id;
     event.course_id = course_id;
-    outbox::add(tx, service, event, because);
+    outbox::add(tx, service, event, cause);
 }
 
 // A person gets one notification for each course, however often the invitation is made, changed or revoked.
@@ -150,14 +150,14 @@ std::string notification_dedup_key(std::int64_t course_id)
 
 void notify_access_granted(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
 {
-    using texts::say;
+    using texts::msg;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
     events::notification_requested notification(events::sender::course(course_id), user_id,
-        notification_dedup_key(course_id), say("You have guest access to “{course}”"),
-        say("All its videos are unlocked, regardless of your progress on Stepik."),
+        notification_dedup_key(course_id), msg("You have guest access to “{course}”"),
+        msg("All its videos are unlocked, regardless of your progress on Stepik."),
         {{"course", course_title_or_id(course_id, title)}});
-    notification.set_link("/invitations", say("View invitation"));
+    notification.set_link("/invitations", msg("View invitation"));
     notification.course_id = course_id;
     outbox::add(tx, service, notification);
     publish_entitlement_change(tx, user_id, course_id, {});
@@ -166,15 +166,15 @@ void notify_access_granted(db::transaction& tx, const base::uuid& user_id, std::
 // The notification has no `course_id`, so nothing of it reaches that course's authors.
 void notify_pending_invitation(db::transaction& tx, const base::uuid& user_id, std::int64_t course_id)
 {
-    using texts::say;
+    using texts::msg;
     const auto found = tx.exec(select_title, course_id);
     const auto title = found.empty() ? std::string() : db::get<std::string>(found[0], "title");
-    events::notification_requested asks(events::sender::course(course_id), user_id,
-        notification_dedup_key(course_id), say("You are invited to “{course}”"),
-        say("If you accept, the course videos are unlocked and the author can see your name."),
+    events::notification_requested notification(events::sender::course(course_id), user_id,
+        notification_dedup_key(course_id), msg("You are invited to “{course}”"),
+        msg("If you accept, the course videos are unlocked and the author can see your name."),
         {{"course", course_title_or_id(course_id, title)}});
-    asks.set_link("/invitations", say("View invitation"));
-    outbox::add(tx, service, asks);
+    notification.set_link("/invitations", msg("View invitation"));
+    outbox::add(tx, service, notification);
 }
 
 // Returns an account that has become a guest.
@@ -183,23 +183,23 @@ std::optional<base::uuid> match_invitations(
 {
     std::optional<base::uuid> out;
     for (const auto& row : tx.exec(match_guests, user_id, guest_id)) {
-        const auto whose = db::get<base::uuid>(row, "user_id");
+        const auto owner_id = db::get<base::uuid>(row, "user_id");
         const auto course_id = db::get<std::int64_t>(row, "course_id");
         if (db::get<bool>(row, "opens")) {
-            notify_access_granted(tx, whose, course_id);
-            out = whose;
+            notify_access_granted(tx, owner_id, course_id);
+            out = owner_id;
         }
         else if (db::get<bool>(row, "may_accept"))
-            notify_pending_invitation(tx, whose, course_id);
+            notify_pending_invitation(tx, owner_id, course_id);
     }
     return out;
 }
 
 void require_own_invitation(db::transaction& tx, const base::uuid& user_id, const base::uuid& guest_id)
 {
-    const bool is_there = !tx.exec(select_guest, guest_id).empty(); // locks it
-    const auto own = list_user_invitations(tx, user_id);
-    if (!is_there || std::ranges::find(own, guest_id, &own_invitation::guest_id) == own.end())
+    const bool exists = !tx.exec(select_guest, guest_id).empty(); // locks it
+    const auto invitations = list_user_invitations(tx, user_id);
+    if (!exists || std::ranges::find(invitations, guest_id, &own_invitation::guest_id) == invitations.end())
         throw site::not_found("Invitation not found.", "id");
 }
 
@@ -253,11 +253,11 @@ guest invite_guest(db::transaction& tx, const site::actor& by, const invitation&
     if (db::get<std::int64_t>(tx.exec(count_guests, invitation.course_id, invitation.email)[0], "n") >=
         max_guests)
         throw site::limit_reached(
-            "email", {std::string(texts::say(
+            "email", {std::string(texts::msg(
                           "A course can have up to {max} guests. Remove guests who no longer need access.")),
                          {{"max", std::to_string(max_guests)}}});
-    const auto row = tx.exec(
-        upsert_guest, base::new_uuid(), invitation.course_id, invitation.email, invitation.until, by.who)[0];
+    const auto row = tx.exec(upsert_guest, base::new_uuid(), invitation.course_id, invitation.email,
+        invitation.until, by.principal)[0];
     auto out = db::read<guest>(row);
     auto account = db::get_optional<base::uuid>(row, "user_id");
     if (account)
@@ -266,9 +266,9 @@ guest invite_guest(db::transaction& tx, const site::actor& by, const invitation&
         account = match_invitations(tx, std::nullopt, out.guest_id);
         out.has_account = account.has_value();
     }
-    auto noted = guest_audit_json(account);
-    noted["until"] = site::json_of(out.until);
-    site::write_audit(tx, service, by, "guest.invite", audit_target(out), nullptr, noted);
+    auto details = guest_audit_json(account);
+    details["until"] = site::json_of(out.until);
+    site::write_audit(tx, service, by, "guest.invite", audit_target(out), nullptr, details);
     return out;
 }
 
@@ -320,10 +320,10 @@ void decline_invitation(
     const auto invitee = db::read<guest>(tx.exec(delete_own, guest_id)[0]);
     if (!invitee.has_account)
     { // the course's authors read this row, and the user has never joined their course
-        site::actor nobody;
-        nobody.who = service;
+        site::actor system_actor;
+        system_actor.principal = service;
         site::write_audit(
-            tx, service, nobody, "guest.decline", audit_target(invitee), guest_audit_json({}), nullptr);
+            tx, service, system_actor, "guest.decline", audit_target(invitee), guest_audit_json({}), nullptr);
         return;
     }
     site::write_audit(

@@ -28,9 +28,10 @@ constexpr db::statement select_card{"guests.select_card", R"(
 } // namespace
 
 std::optional<invitation_card> load_invitation_card(
-    db::transaction& tx, const invitation_ref& to, const base::uuid& reader)
+    db::transaction& tx, const invitation_ref& invitation, const base::uuid& reader)
 {
-    return db::read_first<invitation_card>(tx.exec(select_card, to.is_personal, to.id, reader));
+    return db::read_first<invitation_card>(
+        tx.exec(select_card, invitation.is_personal, invitation.id, reader));
 }
 
 } // namespace coursegate::guest_list

@@ -42,6 +42,6 @@ BOOST_DESCRIBE_STRUCT(invitation_card, (), (course, cover_id, host, until, state
 
 // `reader` is nil for an anonymous visitor. Nullopt: the invitation is gone. It names no invited address.
 std::optional<invitation_card> load_invitation_card(
-    db::transaction& tx, const invitation_ref& to, const base::uuid& reader);
+    db::transaction& tx, const invitation_ref& invitation, const base::uuid& reader);
 
 } // namespace coursegate::guest_list

@@ -95,24 +95,24 @@ std::string link_audit_target(const guest_link& link)
 }
 
 void publish_link_entitlement(
-    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, const events::cause& because)
+    db::transaction& tx, const base::uuid& user_id, std::int64_t course_id, const events::cause& cause)
 {
     events::entitlement_changed event;
     event.user_id = user_id;
     event.course_id = course_id;
-    outbox::add(tx, publisher, event, because);
+    outbox::add(tx, publisher, event, cause);
 }
 
 // Records that a guest joined or left.
-void record_guest_change(db::transaction& tx, const site::actor& by, std::string_view what,
+void record_guest_change(db::transaction& tx, const site::actor& by, std::string_view action,
     std::int64_t course_id, const base::uuid& guest_id, const base::uuid& user_id)
 {
     const nlohmann::json account{{"user_id", site::json_of(user_id)}};
-    const nlohmann::json nothing;
-    const bool session = what == "guest.accept";
-    site::write_audit(tx, publisher, by, what,
+    const nlohmann::json null_json;
+    const bool is_join = action == "guest.accept";
+    site::write_audit(tx, publisher, by, action,
         "course/" + std::to_string(course_id) + "/guest/" + base::to_string(guest_id),
-        session ? nothing : account, session ? account : nothing);
+        is_join ? null_json : account, is_join ? account : null_json);
     publish_link_entitlement(tx, user_id, course_id, site::cause_of(by));
 }
 
@@ -141,26 +141,26 @@ std::vector<link_guest> list_link_guests(db::transaction& tx, const base::uuid& 
 }
 
 guest_link create_link(
-    db::transaction& tx, const site::actor& by, const base::uuid& maker, const guest_link& params)
+    db::transaction& tx, const site::actor& by, const base::uuid& creator_id, const guest_link& params)
 {
     if (db::get<std::int64_t>(tx.exec(count_new_links, params.course_id)[0], "n") >= max_links_per_day)
         throw site::invalid("course",
             input::error_message{
-                std::string(texts::say(
+                std::string(texts::msg(
                     "You can create up to {max} links per course per day. Several people can use the same "
                     "link.")),
                 {{"max", std::to_string(max_links_per_day)}}});
-    const auto made_by = maker.is_nil() ? std::nullopt : std::optional(maker);
-    const auto made = db::read_first<guest_link>(tx.exec(insert_link, base::new_uuid(), params.course_id,
+    const auto made_by = creator_id.is_nil() ? std::nullopt : std::optional(creator_id);
+    const auto created = db::read_first<guest_link>(tx.exec(insert_link, base::new_uuid(), params.course_id,
         params.name, made_by, params.usage_limit, params.expires_at, params.until));
-    if (!made)
+    if (!created)
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(params.course_id) + " is not connected.", "course");
     // Without the name, which may be a person's: the log outlives deleted accounts.
-    site::write_audit(tx, publisher, by, "guest.create_link", link_audit_target(*made), nullptr,
-        {{"usage_limit", made->usage_limit}, {"expires_at", site::json_of(made->expires_at)},
-            {"until", site::json_of(made->until)}});
-    return *made;
+    site::write_audit(tx, publisher, by, "guest.create_link", link_audit_target(*created), nullptr,
+        {{"usage_limit", created->usage_limit}, {"expires_at", site::json_of(created->expires_at)},
+            {"until", site::json_of(created->until)}});
+    return *created;
 }
 
 void disable_link(db::transaction& tx, const site::actor& by, const site::staff_rights& permissions,
@@ -188,10 +188,10 @@ void redeem_link(
     db::transaction& tx, const site::actor& by, const base::uuid& user_id, const base::uuid& link_id)
 {
     tx.exec(lock_link, link_id); // the next statements see the guest of a request that was under way
-    auto session = tx.exec(consume_use, link_id, user_id, base::new_uuid());
-    if (session.empty())
-        session = tx.exec(update_returned, link_id, user_id);
-    if (const auto guest_id = db::get_first<base::uuid>(session, "guest_id"))
+    auto is_join = tx.exec(consume_use, link_id, user_id, base::new_uuid());
+    if (is_join.empty())
+        is_join = tx.exec(update_returned, link_id, user_id);
+    if (const auto guest_id = db::get_first<base::uuid>(is_join, "guest_id"))
         record_guest_change(tx, by, "guest.accept",
             db::get<std::int64_t>(tx.exec(select_link, link_id)[0], "course_id"), *guest_id, user_id);
 }

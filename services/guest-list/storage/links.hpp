@@ -80,10 +80,10 @@ guest_link require_visible_link(
 // The newest first. The caller has asked require_visible_link().
 std::vector<link_guest> list_link_guests(db::transaction& tx, const base::uuid& link_id);
 
-// Takes course_id, name, usage_limit, expires_at and until from `params`. `maker` is nil for a program. Throws
+// Takes course_id, name, usage_limit, expires_at and until from `params`. `creator_id` is nil for a program. Throws
 // `request_error` naming "course": course_not_found, or invalid_value after max_links_per_day.
 guest_link create_link(
-    db::transaction& tx, const site::actor& by, const base::uuid& maker, const guest_link& params);
+    db::transaction& tx, const site::actor& by, const base::uuid& creator_id, const guest_link& params);
 
 // Both are idempotent, and throw `request_error` (forbidden) if the staff member has read-only access. The link's
 // guests stay.

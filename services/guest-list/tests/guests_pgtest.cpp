@@ -107,19 +107,19 @@ public:
     // Returns the author's page of the link.
     std::string create_link(const std::string& usage_limit)
     {
-        const auto made = gateway.post(clara, "/admin/guests/new-link",
+        const auto response = gateway.post(clara, "/admin/guests/new-link",
             {{"course", "5"}, {"usage_limit", usage_limit}, {"name", "Reviewers"},
                 {"once", base::to_string(base::new_uuid())}});
-        REQUIRE(made.status == 303);
-        return std::string(made.headers.get("Location").value());
+        REQUIRE(response.status == 303);
+        return std::string(response.headers.get("Location").value());
     }
-    bool try_accept(const site::visitor& who, const std::string& path)
+    bool try_accept(const site::visitor& viewer, const std::string& path)
     {
-        return gateway.post(who, path, {}).headers.get("Location").value_or("") == "/dashboard";
+        return gateway.post(viewer, path, {}).headers.get("Location").value_or("") == "/dashboard";
     }
-    bool page_contains(const site::visitor& who, const std::string& path, const std::string& text)
+    bool page_contains(const site::visitor& viewer, const std::string& path, const std::string& text)
     {
-        return gateway.get(who, path).text.find(text) != std::string::npos;
+        return gateway.get(viewer, path).text.find(text) != std::string::npos;
     }
 
     // Simulates web-gateway's event about an account change.
@@ -155,9 +155,9 @@ private:
     std::vector<site::inner_route> routes()
     {
         auto out = guest_pages(pool, pages);
-        for (const auto& more : {invitation_pages(pool, pages), guests_api(pool, linking.urls),
+        for (const auto& group : {invitation_pages(pool, pages), guests_api(pool, linking.urls),
                  invite_page_routes(linking), link_pages(linking), links_api(linking)})
-            out.insert(out.end(), more.begin(), more.end());
+            out.insert(out.end(), group.begin(), group.end());
         return out;
     }
 };
@@ -166,279 +166,280 @@ private:
 
 TEST_CASE("a guest has access until the author removes them, and is notified once")
 {
-    guest_list_fixture o;
-    const auto anna = o.add_student("Anna@example.org");
+    guest_list_fixture school;
+    const auto anna = school.add_student("Anna@example.org");
     const std::string entitled =
         "select user_id::text from access.v_entitlements where course_id = 5 and slice = 'guest-list'";
-    CHECK(o.invite("anna@example.org").status == 303);
-    CHECK(o.query_value(entitled) == anna);
-    CHECK(o.invite("anna@example.org", "2090-01-31").status == 303); // again, with an end
-    CHECK(o.query_value("select until::text from guests.guests") == "2090-02-01 00:00:00+00");
-    CHECK(o.count_events("notification_requested") == "1");
-    CHECK(o.count_events("entitlement_changed") == "2");
-    CHECK(o.count_events("audit_entry_created") == "2"); // the audit log outlives deleted accounts
+    CHECK(school.invite("anna@example.org").status == 303);
+    CHECK(school.query_value(entitled) == anna);
+    CHECK(school.invite("anna@example.org", "2090-01-31").status == 303); // again, with an end
+    CHECK(school.query_value("select until::text from guests.guests") == "2090-02-01 00:00:00+00");
+    CHECK(school.count_events("notification_requested") == "1");
+    CHECK(school.count_events("entitlement_changed") == "2");
+    CHECK(school.count_events("audit_entry_created") == "2"); // the audit log outlives deleted accounts
     CHECK(
-        o.query_value(
+        school.query_value(
             "select count(*) from guests.outbox where type = 'audit_entry_created' and body ilike '%anna@%'") ==
         "0");
 
-    CHECK(o.page_contains(o.clara, "/admin/guests", "will not lose any"));
+    CHECK(school.page_contains(school.clara, "/admin/guests", "will not lose any"));
     // Anna has passed lesson 502, and keeps its video.
-    o.sql(
+    school.sql(
         "insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media, state,"
         " cause, priority, playable_scopes, entitled_by) select gen_random_uuid(), user_id, 5, lesson, 'x', 'x',"
         " 'confirmed', 'entitled', 'fresh', videos::text[], slice from guests.guests,"
         " (values (501, '{a,b}', 'guest-list'), (502, '{c}', null)) g (lesson, videos, slice)");
-    CHECK(o.page_contains(o.clara, "/admin/guests", "this guest will lose: 2."));
+    CHECK(school.page_contains(school.clara, "/admin/guests", "this guest will lose: 2."));
 
-    const auto page = o.gateway.get(o.clara, "/admin/guests");
+    const auto page = school.gateway.get(school.clara, "/admin/guests");
     CHECK(page.text.find("anna@example.org") != page.text.npos);
-    const auto id = o.query_value("select guest_id from guests.guests");
-    CHECK(o.gateway.post(o.clara, "/admin/guests/" + id + "/remove", {}).status == 303);
-    CHECK(o.query_value(entitled) == "(none)");
-    CHECK(o.count_events("entitlement_changed") == "3");
-    CHECK(o.gateway.post(o.clara, "/admin/guests/" + id + "/remove", {}).status == 404);
-    CHECK(o.invite("anna@example.org").status ==
+    const auto id = school.query_value("select guest_id from guests.guests");
+    CHECK(school.gateway.post(school.clara, "/admin/guests/" + id + "/remove", {}).status == 303);
+    CHECK(school.query_value(entitled) == "(none)");
+    CHECK(school.count_events("entitlement_changed") == "3");
+    CHECK(school.gateway.post(school.clara, "/admin/guests/" + id + "/remove", {}).status == 404);
+    CHECK(school.invite("anna@example.org").status ==
           303); // the same deduplication key, so telegram-bot notifies once
     CHECK(
-        o.query_value(
+        school.query_value(
             "select string_agg(distinct concat(body::json->'data'->>'deduplication_key', ' by ', body::json->'data'->>'sender_course_id'), ', ')"
             " from guests.outbox where type = 'notification_requested'") == "guest/course/5 by 5");
 }
 
 TEST_CASE("a guest invited before signing up gets access once the account exists")
 {
-    guest_list_fixture o;
-    CHECK(o.invite("boris@example.org").status == 303);
-    CHECK(o.count_events("entitlement_changed") == "0");
-    const auto boris = o.add_user("boris@example.org");
-    o.verify_email(boris);
-    o.report_account_change(boris);
-    o.report_account_change(boris); // the event comes twice
-    CHECK(o.count_events("entitlement_changed") == "1");
-    CHECK(o.count_events("notification_requested") == "1");
+    guest_list_fixture school;
+    CHECK(school.invite("boris@example.org").status == 303);
+    CHECK(school.count_events("entitlement_changed") == "0");
+    const auto boris = school.add_user("boris@example.org");
+    school.verify_email(boris);
+    school.report_account_change(boris);
+    school.report_account_change(boris); // the event comes twice
+    CHECK(school.count_events("entitlement_changed") == "1");
+    CHECK(school.count_events("notification_requested") == "1");
 }
 
 TEST_CASE("an invitation does not reveal accounts: it is pending until accepted or the address is verified")
 {
-    guest_list_fixture o;
+    guest_list_fixture school;
     site::visitor anna;
-    const auto id = o.add_user("anna@example.org");
+    const auto id = school.add_user("anna@example.org");
     anna.user_id = base::parse_uuid(id).value();
     anna.language = "en";
     anna.time_zone = "UTC";
-    o.verify_email(id); // long before
+    school.verify_email(id); // long before
     for (const std::string email : {"anna@example.org", "nobody@example.org"}) {
-        const auto made =
-            o.gateway.call(o.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": ")" + email + "\"}");
-        CHECK(nlohmann::json::parse(made.text).at("has_account") == false);
+        const auto response = school.gateway.call(
+            school.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": ")" + email + "\"}");
+        CHECK(nlohmann::json::parse(response.text).at("has_account") == false);
     }
-    CHECK(o.query_value("select string_agg(type, ' ') from guests.outbox") ==
+    CHECK(school.query_value("select string_agg(type, ' ') from guests.outbox") ==
           "audit_entry_created audit_entry_created");
-    CHECK(o.query_value("select count(*) from guests.outbox where body like '%" + id + "%'") == "0");
-    o.run_matching_timer();
-    o.run_matching_timer();
-    CHECK(o.count_events("notification_requested") == "1");
-    CHECK(o.query_value("select count(*) from guests.v_entitlements") == "0");
-    CHECK(o.gateway.call(o.clara, "GET", "/v1/guests").text.find("true") == std::string::npos);
+    CHECK(school.query_value("select count(*) from guests.outbox where body like '%" + id + "%'") == "0");
+    school.run_matching_timer();
+    school.run_matching_timer();
+    CHECK(school.count_events("notification_requested") == "1");
+    CHECK(school.query_value("select count(*) from guests.v_entitlements") == "0");
+    CHECK(school.gateway.call(school.clara, "GET", "/v1/guests").text.find("true") == std::string::npos);
 
     const auto path = "/invitations/" +
-                      o.query_value("select guest_id from guests.guests where email like 'anna%'") +
+                      school.query_value("select guest_id from guests.guests where email like 'anna%'") +
                       "/accept";
-    CHECK(o.gateway.get(anna, "/invitations").text.find(path) != std::string::npos);
-    CHECK(o.gateway.post(o.clara, path, {}).status == 404);
+    CHECK(school.gateway.get(anna, "/invitations").text.find(path) != std::string::npos);
+    CHECK(school.gateway.post(school.clara, path, {}).status == 404);
     if (GENERATE(true, false))
         for (int i = 0; i < 2; ++i) // pressed twice
-            CHECK(o.gateway.post(anna, path, {}).status == 303);
+            CHECK(school.gateway.post(anna, path, {}).status == 303);
     else {
-        o.verify_email(id);
-        o.report_account_change(id);
+        school.verify_email(id);
+        school.report_account_change(id);
     }
-    CHECK(o.query_value("select user_id from guests.v_entitlements") == id);
-    CHECK(o.count_events("entitlement_changed") == "1");
+    CHECK(school.query_value("select user_id from guests.v_entitlements") == id);
+    CHECK(school.count_events("entitlement_changed") == "1");
 }
 
 TEST_CASE("the number of guests per course is limited")
 {
-    guest_list_fixture o;
-    o.sql("insert into guests.guests (guest_id, course_id, email)"
-          " select gen_random_uuid(), 5, n || '@example.org' from generate_series(1, 10000) n");
-    const auto more =
-        o.gateway.call(o.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": "new@example.org"})");
+    guest_list_fixture school;
+    school.sql("insert into guests.guests (guest_id, course_id, email)"
+               " select gen_random_uuid(), 5, n || '@example.org' from generate_series(1, 10000) n");
+    const auto more = school.gateway.call(
+        school.clara, "POST", "/v1/guests", R"({"course_id": 5, "email": "new@example.org"})");
     CHECK(more.status == 409);
     CHECK(more.text.find("can have up to 10000 guests") != std::string::npos);
-    CHECK(o.invite("7@example.org", "2090-01-31").status == 303);
+    CHECK(school.invite("7@example.org", "2090-01-31").status == 303);
 }
 
 TEST_CASE("invitations appear in a guest's data export and are erased with the account")
 {
-    guest_list_fixture o;
-    const auto anna = o.add_student("anna@example.org");
-    CHECK(o.invite("anna@example.org").status == 303);
-    o.report_account_change(anna);
+    guest_list_fixture school;
+    const auto anna = school.add_student("anna@example.org");
+    CHECK(school.invite("anna@example.org").status == 303);
+    school.report_account_change(anna);
     CHECK(
-        o.query_value(
+        school.query_value(
             "select data->>'course_id' from accounts.v_personal_data where slice = 'guest-list' and user_id = '" +
             anna + "'") == "5");
-    const auto other = o.add_user("anna@example.com");
-    o.sql("update accounts.users set deleted_at = now() where id = '" + anna + "'");
-    o.report_account_change(anna, other); // both were hers
-    CHECK(o.query_value("select user_id from guests.guests") == other);
-    o.sql("update accounts.users set deleted_at = now()");
-    o.report_account_change(other);
-    CHECK(o.query_value("select count(*) from guests.guests") == "0");
+    const auto other = school.add_user("anna@example.com");
+    school.sql("update accounts.users set deleted_at = now() where id = '" + anna + "'");
+    school.report_account_change(anna, other); // both were hers
+    CHECK(school.query_value("select user_id from guests.guests") == other);
+    school.sql("update accounts.users set deleted_at = now()");
+    school.report_account_change(other);
+    CHECK(school.query_value("select count(*) from guests.guests") == "0");
 }
 
 TEST_CASE("a guest sees the end date and can decline only their own invitation")
 {
-    guest_list_fixture o;
+    guest_list_fixture school;
     site::visitor anna;
-    anna.user_id = base::parse_uuid(o.add_student("anna@example.org")).value();
+    anna.user_id = base::parse_uuid(school.add_student("anna@example.org")).value();
     anna.language = "en";
     anna.time_zone = "UTC";
-    CHECK(o.invite("anna@example.org", "2090-01-31").status == 303);
-    const auto page = o.gateway.get(anna, "/invitations").text;
+    CHECK(school.invite("anna@example.org", "2090-01-31").status == 303);
+    const auto page = school.gateway.get(anna, "/invitations").text;
     CHECK(page.find("Course 5") != page.npos);
     CHECK(page.find("31 January 2090") != page.npos);
-    o.sql("insert into accounts.course_closures select user_id, course_id from guests.guests");
-    CHECK_THAT(o.gateway.get(o.clara, "/admin/guests").text, Catch::Contains("course closed"));
-    const auto path = "/invitations/" + o.query_value("select guest_id from guests.guests") + "/decline";
-    CHECK(o.gateway.post(o.clara, path, {}).status == 404);
-    CHECK(o.gateway.post(anna, path, {}).status == 303);
-    CHECK(o.query_value("select count(*) from guests.guests") == "0");
-    CHECK(o.count_events("entitlement_changed") == "2");
+    school.sql("insert into accounts.course_closures select user_id, course_id from guests.guests");
+    CHECK_THAT(school.gateway.get(school.clara, "/admin/guests").text, Catch::Contains("course closed"));
+    const auto path = "/invitations/" + school.query_value("select guest_id from guests.guests") + "/decline";
+    CHECK(school.gateway.post(school.clara, path, {}).status == 404);
+    CHECK(school.gateway.post(anna, path, {}).status == 303);
+    CHECK(school.query_value("select count(*) from guests.guests") == "0");
+    CHECK(school.count_events("entitlement_changed") == "2");
 }
 
 TEST_CASE("an email address entered by another author does not make the account a guest")
 {
-    guest_list_fixture o;
-    const auto vera = o.add_user("vera@example.org", "user/" + base::to_string(base::new_uuid()));
-    CHECK(o.invite("vera@example.org").status == 303);
-    o.run_matching_timer();
-    CHECK(o.count_events("entitlement_changed") == "0");
-    CHECK(o.count_events("notification_requested") == "0");
-    o.sql("update accounts.users set email = 'deleted', deleted_at = now() where id = '" + vera + "'");
-    o.report_account_change(vera);
-    CHECK(
-        o.query_value("select count(*) from guests.guests") == "0"); // the invitation leaves with the address
-    o.add_user("egor@example.org", "user/" + base::to_string(o.clara.user_id)); // by the one who invites
-    CHECK(o.invite("egor@example.org").status == 303);
-    CHECK(o.count_events("entitlement_changed") == "1");
+    guest_list_fixture school;
+    const auto vera = school.add_user("vera@example.org", "user/" + base::to_string(base::new_uuid()));
+    CHECK(school.invite("vera@example.org").status == 303);
+    school.run_matching_timer();
+    CHECK(school.count_events("entitlement_changed") == "0");
+    CHECK(school.count_events("notification_requested") == "0");
+    school.sql("update accounts.users set email = 'deleted', deleted_at = now() where id = '" + vera + "'");
+    school.report_account_change(vera);
+    CHECK(school.query_value("select count(*) from guests.guests") ==
+          "0"); // the invitation leaves with the address
+    school.add_user(
+        "egor@example.org", "user/" + base::to_string(school.clara.user_id)); // by the one who invites
+    CHECK(school.invite("egor@example.org").status == 303);
+    CHECK(school.count_events("entitlement_changed") == "1");
 }
 
 TEST_CASE("an invalid invitation shows an error beside the form and changes nothing")
 {
-    guest_list_fixture o;
-    const auto wrong = o.invite("nobody");
+    guest_list_fixture school;
+    const auto wrong = school.invite("nobody");
     CHECK(wrong.status == 422);
     CHECK(wrong.text.find("value=\"nobody\"") != wrong.text.npos);
-    CHECK(o.invite("anna@example.org", "2001-01-31").status == 422);
-    CHECK(o.invite("anna@example.org", "", "6").status == 404); // somebody else's course
-    CHECK(o.query_value("select count(*) from guests.guests") == "0");
+    CHECK(school.invite("anna@example.org", "2001-01-31").status == 422);
+    CHECK(school.invite("anna@example.org", "", "6").status == 404); // somebody else's course
+    CHECK(school.query_value("select count(*) from guests.guests") == "0");
 }
 
 TEST_CASE("a link admits guests up to its usage limit, and the author sees who joined")
 {
-    guest_list_fixture o;
-    o.add_student("student@example.org");
-    o.sql(
+    guest_list_fixture school;
+    school.add_student("student@example.org");
+    school.sql(
         "update accounts.users set first_name = 'Clara' where email like 'clara%';"
         "insert into learning.covers (course_id, cover_id, cover, url) values (5, gen_random_uuid(), 'x', 'x')");
-    const auto page = o.create_link("2");
-    const auto path = o.extract_invite_path(page);
-    const auto anna = o.new_visitor("anna@example.org");
-    const auto boris = o.new_visitor("boris@example.org");
-    const auto vera = o.new_visitor("vera@example.org");
+    const auto page = school.create_link("2");
+    const auto path = school.extract_invite_path(page);
+    const auto anna = school.new_visitor("anna@example.org");
+    const auto boris = school.new_visitor("boris@example.org");
+    const auto vera = school.new_visitor("vera@example.org");
     const std::string entitled = "select count(*) from access.v_entitlements where course_id = 5";
 
-    for (const auto* words : {"Clara invited you to “Course 5”", "/covers/", "%2Finvite%2F"})
-        CHECK(o.page_contains(o.anonymous_visitor(), path, words));
-    CHECK_FALSE(o.page_contains(anna, path, "Reviewers"));
-    CHECK(o.query_value(entitled) == "0"); // viewing consumes no use
-    CHECK(o.try_accept(anna, path));
-    CHECK(o.try_accept(anna, path)); // pressed twice
-    const auto alias = o.new_visitor("anna+2@example.org");
-    CHECK_FALSE(o.try_accept(alias, path));
-    CHECK(o.page_contains(alias, path, "has already been used"));
-    CHECK(o.try_accept(boris, path));
-    CHECK_FALSE(o.try_accept(vera, path));
-    CHECK(o.page_contains(vera, path, "has already been used"));
-    CHECK(o.page_contains(anna, path, "You have guest access"));
-    CHECK(o.query_value(entitled) == "2");
-    CHECK(o.count_events("entitlement_changed") == "2");
-    CHECK(o.count_events("audit_entry_created") == "3");
-    CHECK(o.page_contains(o.clara, page, "boris@example.org"));
-    CHECK(o.page_contains(o.clara, "/admin/guests", "uses: 2 of 2"));
-    CHECK(o.query_value(
+    for (const auto* text : {"Clara invited you to “Course 5”", "/covers/", "%2Finvite%2F"})
+        CHECK(school.page_contains(school.anonymous_visitor(), path, text));
+    CHECK_FALSE(school.page_contains(anna, path, "Reviewers"));
+    CHECK(school.query_value(entitled) == "0"); // viewing consumes no use
+    CHECK(school.try_accept(anna, path));
+    CHECK(school.try_accept(anna, path)); // pressed twice
+    const auto alias = school.new_visitor("anna+2@example.org");
+    CHECK_FALSE(school.try_accept(alias, path));
+    CHECK(school.page_contains(alias, path, "has already been used"));
+    CHECK(school.try_accept(boris, path));
+    CHECK_FALSE(school.try_accept(vera, path));
+    CHECK(school.page_contains(vera, path, "has already been used"));
+    CHECK(school.page_contains(anna, path, "You have guest access"));
+    CHECK(school.query_value(entitled) == "2");
+    CHECK(school.count_events("entitlement_changed") == "2");
+    CHECK(school.count_events("audit_entry_created") == "3");
+    CHECK(school.page_contains(school.clara, page, "boris@example.org"));
+    CHECK(school.page_contains(school.clara, "/admin/guests", "uses: 2 of 2"));
+    CHECK(school.query_value(
               "select count(*) from guests.outbox where strpos(body, '" + path.substr(8) + "') > 0") == "0");
 
     // A guest who declines may come back, a removed guest may not, and their uses stay consumed.
-    const auto id_of = [&](const site::visitor& who) {
-        return o.query_value(
-            "select guest_id from guests.link_guests where user_id = '" + base::to_string(who.user_id) + "'");
+    const auto id_of = [&](const site::visitor& viewer) {
+        return school.query_value("select guest_id from guests.link_guests where user_id = '" +
+                                  base::to_string(viewer.user_id) + "'");
     };
     const auto declines = "/invitations/" + id_of(anna) + "/decline";
-    CHECK(o.page_contains(anna, "/invitations", declines));
-    CHECK(o.gateway.post(boris, declines, {}).status == 404);
-    CHECK(o.gateway.post(anna, declines, {}).status == 303);
-    CHECK(o.gateway.post(o.clara, page + "/guests/" + id_of(boris) + "/remove", {}).status == 303);
-    CHECK(o.query_value(entitled) == "0");
-    CHECK(o.count_events("entitlement_changed") == "4");
-    CHECK_FALSE(o.try_accept(vera, path));
-    CHECK_FALSE(o.try_accept(boris, path));
-    CHECK(o.try_accept(anna, path));
+    CHECK(school.page_contains(anna, "/invitations", declines));
+    CHECK(school.gateway.post(boris, declines, {}).status == 404);
+    CHECK(school.gateway.post(anna, declines, {}).status == 303);
+    CHECK(school.gateway.post(school.clara, page + "/guests/" + id_of(boris) + "/remove", {}).status == 303);
+    CHECK(school.query_value(entitled) == "0");
+    CHECK(school.count_events("entitlement_changed") == "4");
+    CHECK_FALSE(school.try_accept(vera, path));
+    CHECK_FALSE(school.try_accept(boris, path));
+    CHECK(school.try_accept(anna, path));
 }
 
 TEST_CASE("a disabled, expired or forged link grants no access, and is hidden from other authors")
 {
-    guest_list_fixture o;
-    const auto page = o.create_link("5");
-    const auto path = o.extract_invite_path(page);
-    const auto anna = o.new_visitor("anna@example.org");
-    CHECK(o.try_accept(anna, path));
-    const auto boris = o.new_visitor("boris@example.org");
+    guest_list_fixture school;
+    const auto page = school.create_link("5");
+    const auto path = school.extract_invite_path(page);
+    const auto anna = school.new_visitor("anna@example.org");
+    CHECK(school.try_accept(anna, path));
+    const auto boris = school.new_visitor("boris@example.org");
     auto forged = path;
     forged.back() = forged.back() == 'A' ? 'B' : 'A';
     for (const auto& wrong :
-        {forged, path.substr(0, 30), "/invite/" + o.query_value("select link_id from guests.links")})
+        {forged, path.substr(0, 30), "/invite/" + school.query_value("select link_id from guests.links")})
     {
-        CHECK(o.gateway.get(boris, wrong).status == 404);
-        CHECK(o.gateway.post(boris, wrong, {}).status == 404);
+        CHECK(school.gateway.get(boris, wrong).status == 404);
+        CHECK(school.gateway.post(boris, wrong, {}).status == 404);
     }
-    auto rival = o.clara;
+    auto rival = school.clara;
     rival.authors_of = {6};
-    CHECK(o.gateway.get(rival, page).status == 404);
-    CHECK(o.gateway.post(rival, page + "/close", {}).status == 404);
-    CHECK_FALSE(o.page_contains(rival, "/v1/guest-links", "Reviewers"));
+    CHECK(school.gateway.get(rival, page).status == 404);
+    CHECK(school.gateway.post(rival, page + "/close", {}).status == 404);
+    CHECK_FALSE(school.page_contains(rival, "/v1/guest-links", "Reviewers"));
     rival.roles.insert("support"); // read-only access to every course
-    for (const auto& seen : {page, std::string("/v1/guest-links")}) {
-        CHECK(o.page_contains(rival, seen, "Reviewers"));
-        CHECK_FALSE(o.page_contains(rival, seen, path));
+    for (const auto& visible_path : {page, std::string("/v1/guest-links")}) {
+        CHECK(school.page_contains(rival, visible_path, "Reviewers"));
+        CHECK_FALSE(school.page_contains(rival, visible_path, path));
     }
-    CHECK(o.gateway.post(rival, page + "/close", {}).status == 403);
+    CHECK(school.gateway.post(rival, page + "/close", {}).status == 403);
 
     const std::string end = GENERATE("", "expires_at", "until");
     if (end.empty())
-        CHECK(o.gateway.post(o.clara, page + "/close", {}).status == 303);
+        CHECK(school.gateway.post(school.clara, page + "/close", {}).status == 303);
     else
-        o.sql("update guests.links set " + end + " = now()");
-    CHECK_FALSE(o.try_accept(boris, path));
-    CHECK(o.page_contains(boris, path, "has expired"));
-    CHECK(o.page_contains(anna, path, "You have guest access") == (end != "until"));
+        school.sql("update guests.links set " + end + " = now()");
+    CHECK_FALSE(school.try_accept(boris, path));
+    CHECK(school.page_contains(boris, path, "has expired"));
+    CHECK(school.page_contains(anna, path, "You have guest access") == (end != "until"));
 }
 
 TEST_CASE("the last use of a link can't be taken twice")
 {
-    guest_list_fixture o;
-    o.create_link("1");
-    const auto link_id = base::parse_uuid(o.query_value("select link_id from guests.links")).value();
+    guest_list_fixture school;
+    school.create_link("1");
+    const auto link_id = base::parse_uuid(school.query_value("select link_id from guests.links")).value();
     const auto first = base::new_uuid();
     const auto second = GENERATE(true, false) ? first : base::new_uuid(); // a second tab, or somebody else
     site::actor by;
-    by.who = "test";
+    by.principal = "test";
     const auto accepts = [&](const std::function<void(db::transaction&)>& body) {
         boost::asio::io_context loop;
-        db::pool pool{loop.get_executor(), o.settings_as("guest-list")};
+        db::pool pool{loop.get_executor(), school.settings_as("guest-list")};
         testkit::run(loop, [&]() -> async::task<void> {
             co_await pool.start();
             co_await pool.transact(body);
@@ -453,7 +454,7 @@ TEST_CASE("the last use of a link can't be taken twice")
             [&] { accepts([&](db::transaction& later) { redeem_link(later, by, second, link_id); }); });
         // This transaction commits only when the other one is waiting for its lock.
         has_waited = testkit::eventually(std::chrono::seconds(10), [&] {
-            return o.query_number(
+            return school.query_number(
                        "select count(*) from pg_locks where not granted and pid in (select pid from pg_locks"
                        " where database = (select oid from pg_database where datname = current_database()))") >
                    0;
@@ -461,17 +462,17 @@ TEST_CASE("the last use of a link can't be taken twice")
     });
     other.get();
     CHECK(has_waited);
-    CHECK(o.query_value("select string_agg(user_id::text, ' ') from guests.link_guests") ==
+    CHECK(school.query_value("select string_agg(user_id::text, ' ') from guests.link_guests") ==
           base::to_string(first));
-    CHECK(o.query_value("select use_count from guests.links") == "1");
+    CHECK(school.query_value("select use_count from guests.links") == "1");
 }
 
 TEST_CASE("the link form reports validation errors, and creates one link when submitted twice")
 {
-    guest_list_fixture o;
+    guest_list_fixture school;
     const auto once = base::to_string(base::new_uuid());
     const auto send = [&](const char* course, const char* usage_limit, const char* expires) {
-        return o.gateway.post(o.clara, "/admin/guests/new-link",
+        return school.gateway.post(school.clara, "/admin/guests/new-link",
             {{"course", course}, {"usage_limit", usage_limit}, {"expires", expires}, {"until", "2090-01-31"},
                 {"once", once}});
     };
@@ -481,24 +482,26 @@ TEST_CASE("the link form reports validation errors, and creates one link when su
     CHECK(send("6", "3", "").status == 404);
     for (int i = 0; i < 2; ++i)
         CHECK(send("5", "3", "2089-01-31").status == 303);
-    CHECK(o.query_value("select string_agg(expires_at::date || ' ' || until::date, ',') from guests.links") ==
+    CHECK(school.query_value(
+              "select string_agg(expires_at::date || ' ' || until::date, ',') from guests.links") ==
           "2089-02-01 2090-02-01");
-    o.sql("insert into guests.links (link_id, course_id, name, usage_limit)"
-          " select gen_random_uuid(), 5, '', 1 from generate_series(2, 200)");
-    CHECK(o.gateway.call(o.clara, "POST", "/v1/guest-links", R"({"course_id": 5, "usage_limit": 1})")
-              .text.find("up to 200") != std::string::npos);
+    school.sql("insert into guests.links (link_id, course_id, name, usage_limit)"
+               " select gen_random_uuid(), 5, '', 1 from generate_series(2, 200)");
+    CHECK(
+        school.gateway.call(school.clara, "POST", "/v1/guest-links", R"({"course_id": 5, "usage_limit": 1})")
+            .text.find("up to 200") != std::string::npos);
 }
 
 TEST_CASE("the author is asked to contact any invited address, and its link admits one person")
 {
-    guest_list_fixture o;
-    const auto anna = o.new_visitor("anna@example.org");
+    guest_list_fixture school;
+    const auto anna = school.new_visitor("anna@example.org");
     std::vector<std::string> pages, paths, texts;
     for (const std::string email : {"anna@example.org", "olga@example.org"}) {
-        pages.emplace_back(o.invite(email).headers.get("Location").value());
-        o.run_matching_timer();
-        paths.push_back(o.extract_invite_path(pages.back()));
-        auto text = o.gateway.get(o.clara, pages.back()).text;
+        pages.emplace_back(school.invite(email).headers.get("Location").value());
+        school.run_matching_timer();
+        paths.push_back(school.extract_invite_path(pages.back()));
+        auto text = school.gateway.get(school.clara, pages.back()).text;
         for (const auto& own : {email, paths.back()})
             while (text.find(own) != text.npos)
                 text.erase(text.find(own), own.size());
@@ -506,48 +509,48 @@ TEST_CASE("the author is asked to contact any invited address, and its link admi
     }
     CHECK(texts[0] == texts[1]);
     CHECK(texts[0].find("the invitation yourself") != std::string::npos);
-    CHECK_FALSE(o.page_contains(o.anonymous_visitor(), paths[1], "olga@"));
+    CHECK_FALSE(school.page_contains(school.anonymous_visitor(), paths[1], "olga@"));
 
-    const auto at_home = o.new_visitor("olga@home.example.org");
-    CHECK(o.try_accept(at_home, paths[1]));
-    CHECK_FALSE(o.try_accept(anna, paths[1]));
-    CHECK(o.page_contains(o.clara, pages[1], "olga@home.example.org"));
+    const auto at_home = school.new_visitor("olga@home.example.org");
+    CHECK(school.try_accept(at_home, paths[1]));
+    CHECK_FALSE(school.try_accept(anna, paths[1]));
+    CHECK(school.page_contains(school.clara, pages[1], "olga@home.example.org"));
 
-    o.verify_email(base::to_string(anna.user_id)); // on the way from the link, before the event has come
-    CHECK(o.page_contains(anna, paths[0], "You have guest access"));
-    CHECK(o.query_value("select count(*) from guests.v_entitlements") == "2");
-    o.sql("delete from guests.guests");
-    CHECK(o.gateway.get(anna, paths[0]).status == 404);
+    school.verify_email(base::to_string(anna.user_id)); // on the way from the link, before the event has come
+    CHECK(school.page_contains(anna, paths[0], "You have guest access"));
+    CHECK(school.query_value("select count(*) from guests.v_entitlements") == "2");
+    school.sql("delete from guests.guests");
+    CHECK(school.gateway.get(anna, paths[0]).status == 404);
 }
 
 TEST_CASE("guests and link creators are exported, follow account merges, and are erased")
 {
-    guest_list_fixture o;
-    o.add_student("student@example.org");
-    const auto both = o.extract_invite_path(o.create_link("2"));
-    const auto anna = o.new_visitor("anna@example.org");
-    const auto again = o.new_visitor("anna@example.com");
-    CHECK(o.try_accept(anna, both));
-    CHECK(o.try_accept(again, both));
-    CHECK(o.try_accept(anna, o.extract_invite_path(o.create_link("1"))));
+    guest_list_fixture school;
+    school.add_student("student@example.org");
+    const auto both = school.extract_invite_path(school.create_link("2"));
+    const auto anna = school.new_visitor("anna@example.org");
+    const auto again = school.new_visitor("anna@example.com");
+    CHECK(school.try_accept(anna, both));
+    CHECK(school.try_accept(again, both));
+    CHECK(school.try_accept(anna, school.extract_invite_path(school.create_link("1"))));
     const std::string known = "select count(*) from accounts.v_personal_data where slice = 'guest-list'";
-    CHECK(o.query_value(known) == "5");
+    CHECK(school.query_value(known) == "5");
     const auto source = base::to_string(anna.user_id);
     const auto target = base::to_string(again.user_id);
-    o.sql("update accounts.users set deleted_at = now() where id = '" + source + "'");
-    o.report_account_change(source, target);
-    CHECK(o.query_value("select string_agg(user_id::text, ' ') from guests.v_entitlements") ==
+    school.sql("update accounts.users set deleted_at = now() where id = '" + source + "'");
+    school.report_account_change(source, target);
+    CHECK(school.query_value("select string_agg(user_id::text, ' ') from guests.v_entitlements") ==
           target + " " + target);
-    o.sql("update accounts.users set deleted_at = now()");
-    o.report_account_change(target);
-    o.report_account_change(base::to_string(o.clara.user_id));
-    CHECK(o.query_value(known) == "0");
-    CHECK(o.query_value("select sum(use_count) from guests.links") == "3");
+    school.sql("update accounts.users set deleted_at = now()");
+    school.report_account_change(target);
+    school.report_account_change(base::to_string(school.clara.user_id));
+    CHECK(school.query_value(known) == "0");
+    CHECK(school.query_value("select sum(use_count) from guests.links") == "3");
 }
 
 TEST_CASE("API responses match openapi.yaml")
 {
-    guest_list_fixture o;
+    guest_list_fixture school;
     const testkit::openapi api("services/guest-list/openapi.yaml");
     std::set<std::string> declared;
     for (const auto& r : slices::find("guest-list").routes)
@@ -558,23 +561,24 @@ TEST_CASE("API responses match openapi.yaml")
     const std::string params =
         api.root()["paths"]["/v1/guests"]["post"]["requestBody"]["content"]["application/json"]["example"]
             .dump();
-    CHECK(o.gateway.call(testkit::admin_token_visitor(), "POST", "/v1/guests", params).status ==
+    CHECK(school.gateway.call(testkit::admin_token_visitor(), "POST", "/v1/guests", params).status ==
           404); // no such course here
-    const auto made = o.gateway.call(testkit::admin_token_visitor(), "POST", "/v1/guests",
+    const auto created = school.gateway.call(testkit::admin_token_visitor(), "POST", "/v1/guests",
         R"({"course_id": 5, "email": "reviewer@example.org"})");
-    CHECK(made.status == 201);
-    CHECK(api.validate_response("POST", "/v1/guests", made.status, nlohmann::json::parse(made.text)) == "");
-    const auto all = o.gateway.call(o.clara, "GET", "/v1/guests");
+    CHECK(created.status == 201);
+    CHECK(api.validate_response("POST", "/v1/guests", created.status, nlohmann::json::parse(created.text)) ==
+          "");
+    const auto all = school.gateway.call(school.clara, "GET", "/v1/guests");
     CHECK(api.validate_response("GET", "/v1/guests", all.status, nlohmann::json::parse(all.text)) == "");
-    const auto id = nlohmann::json::parse(made.text)["guest_id"].get<std::string>();
-    CHECK(o.gateway.call(o.clara, "DELETE", "/v1/guests/" + id).status == 204);
+    const auto id = nlohmann::json::parse(created.text)["guest_id"].get<std::string>();
+    CHECK(school.gateway.call(school.clara, "DELETE", "/v1/guests/" + id).status == 204);
 
     const auto ask = [&](const std::string& method, const std::string& route, const std::string& target,
                          int status, const std::string& body = "") {
-        const auto got = o.gateway.call(o.clara, method, target, body);
-        CHECK(got.status == status);
-        const auto response = nlohmann::json::parse(got.text);
-        CHECK(api.validate_response(method, route, got.status, response) == "");
+        const auto reply = school.gateway.call(school.clara, method, target, body);
+        CHECK(reply.status == status);
+        const auto response = nlohmann::json::parse(reply.text);
+        CHECK(api.validate_response(method, route, reply.status, response) == "");
         return response;
     };
     const std::string all_links = "/v1/guest-links";
@@ -582,27 +586,30 @@ TEST_CASE("API responses match openapi.yaml")
           "usage_limit");
     const auto link = ask("POST", all_links, all_links, 201, R"({"course_id": 5, "usage_limit": 2})");
     const auto url = link.at("url").get<std::string>();
-    CHECK(o.try_accept(o.new_visitor("telegram-7@no-mail.invalid"), url.substr(url.find("/invite/"))));
-    const auto one = all_links + "/" + link.at("link_id").get<std::string>();
-    const auto session = ask("GET", all_links + "/{id}", one, 200).at("guests").at(0);
+    CHECK(school.try_accept(
+        school.new_visitor("telegram-7@no-mail.invalid"), url.substr(url.find("/invite/"))));
+    const auto link_path = all_links + "/" + link.at("link_id").get<std::string>();
+    const auto session = ask("GET", all_links + "/{id}", link_path, 200).at("guests").at(0);
     CHECK(session.at("email").is_null());
-    CHECK(o.gateway.call(o.clara, "DELETE", one + "/guests/" + session.at("guest_id").get<std::string>())
-              .status == 204);
-    CHECK(o.query_value("select count(*) from guests.v_entitlements") == "0");
-    CHECK(o.gateway.call(o.clara, "DELETE", one).status == 204);
+    CHECK(
+        school.gateway
+            .call(school.clara, "DELETE", link_path + "/guests/" + session.at("guest_id").get<std::string>())
+            .status == 204);
+    CHECK(school.query_value("select count(*) from guests.v_entitlements") == "0");
+    CHECK(school.gateway.call(school.clara, "DELETE", link_path).status == 204);
     CHECK(ask("GET", all_links, all_links, 200).at("links").at(0).at("state") == "disabled");
 }
 
 TEST_CASE(
     "a team member needs the free access permission to invite guests, and discovers no accounts", "[team]")
 {
-    guest_list_fixture o;
-    o.add_student("anna@example.net");
+    guest_list_fixture school;
+    school.add_student("anna@example.net");
     const auto invites = [&](const std::vector<std::string>& rights) {
-        o.sql("delete from guests.guests");
-        const auto member = testkit::team_member(o, 5, rights);
-        o.gateway.call(member, "POST", "/v1/guests", R"({"course_id": 5, "email": "anna@example.net"})");
-        return o.query_value(
+        school.sql("delete from guests.guests");
+        const auto member = testkit::team_member(school, 5, rights);
+        school.gateway.call(member, "POST", "/v1/guests", R"({"course_id": 5, "email": "anna@example.net"})");
+        return school.query_value(
             "select case when user_id is null then 'waits' else 'open' end from guests.guests");
     };
     CHECK(invites({"students", "homework", "course", "sales"}) == "(none)");
@@ -613,12 +620,12 @@ TEST_CASE(
 TEST_CASE("an admin's invite link closes when the admin gets a role that cannot give access")
 {
     const std::string role = GENERATE("support", "ops");
-    guest_list_fixture s;
-    s.sql(R"(
+    guest_list_fixture school;
+    school.sql(R"(
     update accounts.user_roles set role = 'admin', course_id = null;
     insert into guests.links (link_id, course_id, name, made_by, usage_limit)
       select gen_random_uuid(), 5, '', user_id, 1 from accounts.user_roles)");
-    CHECK(s.query_value("select guests.state_of(l) from guests.links l") == "open");
-    s.sql("update accounts.user_roles set role = '" + role + "'");
-    CHECK(s.query_value("select guests.state_of(l) from guests.links l") == "closed");
+    CHECK(school.query_value("select guests.state_of(l) from guests.links l") == "open");
+    school.sql("update accounts.user_roles set role = '" + role + "'");
+    CHECK(school.query_value("select guests.state_of(l) from guests.links l") == "closed");
 }

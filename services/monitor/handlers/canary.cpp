@@ -37,15 +37,15 @@ async::task<void> canary::run_check()
 {
     if (settings_.student.empty())
         co_return;
-    auto tried = co_await try_once(settings_.unlock_interval);
-    if (tried && !tried->component.empty()) {
+    auto outcome = co_await try_once(settings_.unlock_interval);
+    if (outcome && !outcome->component.empty()) {
         co_await async::sleep_for(std::min<std::chrono::milliseconds>(10s, settings_.interval));
-        tried = co_await try_once(0s); // with a video, to see which daemon fails
+        outcome = co_await try_once(0s); // with a video, to see which daemon fails
     }
-    if (!tried)
-        tried = co_await last_recorded_outcome();
-    if (tried)
-        report_outcome(*tried);
+    if (!outcome)
+        outcome = co_await last_recorded_outcome();
+    if (outcome)
+        report_outcome(*outcome);
 }
 
 // For when no run began: another instance is running one, or the canary's courses are paused. The problem that we last
@@ -69,7 +69,7 @@ async::task<std::optional<canary::outcome>> canary::last_recorded_outcome()
 async::task<std::optional<canary::outcome>> canary::try_once(std::chrono::seconds unlock_interval)
 {
     outcome out;
-    const auto began = std::chrono::steady_clock::now();
+    const auto started_at = std::chrono::steady_clock::now();
     try {
         const auto run = co_await db_.transact([&](db::transaction& tx) {
             if (unsaved_run_)
@@ -91,7 +91,7 @@ async::task<std::optional<canary::outcome>> canary::try_once(std::chrono::second
             metrics::get_histogram("coursegate_canary_seconds",
                 "Duration of the canary check, from the Stepik request until the video is unlocked and locked "
                 "again")
-                .observe(std::chrono::steady_clock::now() - began);
+                .observe(std::chrono::steady_clock::now() - started_at);
     }
     catch (const base::dependency_down& e) {
         out.component = "database";
@@ -120,10 +120,10 @@ async::task<canary::outcome> canary::run_all_steps(const canary_run& run)
 }
 
 async::task<canary::outcome> canary::wait_for_step(
-    const canary_run& run, step_probe at, const char* daemon, const char* provider)
+    const canary_run& run, step_probe probe, const char* daemon, const char* provider)
 {
     const auto ends_at = std::chrono::steady_clock::now() + step_timeout();
-    auto body = [&](db::transaction& tx) { return at(tx, run); };
+    auto body = [&](db::transaction& tx) { return probe(tx, run); };
     for (;;) {
         const auto now = co_await db_.transact(body);
         outcome out;
@@ -145,30 +145,30 @@ async::task<canary::outcome> canary::wait_for_step(
 // Asks the site, as the student, whether the lesson is unlocked.
 async::task<canary::outcome> canary::check_site(const canary_run& run)
 {
-    http::client_request asked;
-    asked.destination = http::destination::internal;
-    asked.url = settings_.gateway_url + "/healthz";
+    http::client_request request;
+    request.destination = http::destination::internal;
+    request.url = settings_.gateway_url + "/healthz";
     if (run.lesson_id) {
-        asked.url = settings_.gateway_url + "/v1/me/lessons/" + std::to_string(*run.lesson_id) +
-                    "?course=" + std::to_string(run.course_id);
-        asked.headers.set("Authorization", "Bearer " + settings_.token.expose());
-        asked.headers.set("X-Actor", base::to_string(run.user_id));
+        request.url = settings_.gateway_url + "/v1/me/lessons/" + std::to_string(*run.lesson_id) +
+                      "?course=" + std::to_string(run.course_id);
+        request.headers.set("Authorization", "Bearer " + settings_.token.expose());
+        request.headers.set("X-Actor", base::to_string(run.user_id));
     }
-    asked.deadline = step_timeout();
-    asked.retries = 2;
-    const auto got = co_await web_.send(asked);
+    request.deadline = step_timeout();
+    request.retries = 2;
+    const auto response = co_await web_.send(request);
     outcome out;
     out.component = "web-gateway";
-    if (!got.has_value())
-        out.detail = got.error().detail;
-    else if (run.lesson_id && got->status == 403) {
+    if (!response.has_value())
+        out.detail = response.error().detail;
+    else if (run.lesson_id && response->status == 403) {
         // The site works. A compose.yaml of an earlier version gives the setting to monitor alone.
         log::warning("web-gateway does not recognize the canary student: set CANARY_STUDENT there as well");
         out.component.clear();
     }
-    else if (got->status != 200)
-        out.detail = "returned HTTP status " + std::to_string(got->status);
-    else if (run.lesson_id && shows_locked_video(got->body))
+    else if (response->status != 200)
+        out.detail = "returned HTTP status " + std::to_string(response->status);
+    else if (run.lesson_id && shows_locked_video(response->body))
         out.detail = "the video is unlocked in Boomstream, but the site reports it as locked";
     else
         out.component.clear();

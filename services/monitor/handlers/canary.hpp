@@ -45,9 +45,9 @@ private:
     async::task<std::optional<outcome>> try_once(std::chrono::seconds unlock_interval);
     async::task<std::optional<outcome>> last_recorded_outcome();
     async::task<outcome> run_all_steps(const canary_run& run);
-    // Polls `at` until the step is done or times out. `daemon` performs the step and calls `provider` for it.
+    // Polls `probe` until the step is done or times out. `daemon` performs the step and calls `provider` for it.
     async::task<outcome> wait_for_step(
-        const canary_run& run, step_probe at, const char* daemon, const char* provider);
+        const canary_run& run, step_probe probe, const char* daemon, const char* provider);
     async::task<outcome> check_site(const canary_run& run);
     std::chrono::milliseconds step_timeout() const;
     void report_outcome(const outcome& result);

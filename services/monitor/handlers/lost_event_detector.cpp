@@ -14,26 +14,26 @@ constexpr int max_leaderless_checks = 3; // two seconds apart
 // A check costs seven requests to the broker per queue.
 constexpr std::chrono::seconds healthy_check_interval{30};
 
-std::vector<queue_status> read_queue_depths(amqp::inspector& inside, const std::string& prefix)
+std::vector<queue_status> read_queue_depths(amqp::inspector& inspector, const std::string& prefix)
 {
     const auto messages = [&](const std::string& name) {
-        return static_cast<std::int64_t>(inside.queue_depth(name).value_or(0));
+        return static_cast<std::int64_t>(inspector.queue_depth(name).value_or(0));
     };
     std::vector<queue_status> out;
     for (const auto& queue : slices::full_topology().queues) {
         const auto full = prefix + "." + queue.name;
-        queue_status one;
-        one.name = queue.name;
-        one.is_counted = is_loss_tracked(queue);
-        const auto found = inside.inspect_queue(full);
+        queue_status status;
+        status.name = queue.name;
+        status.is_counted = is_loss_tracked(queue);
+        const auto found = inspector.inspect_queue(full);
         const auto now = found.value_or(amqp::queue_state{});
-        one.empty_checks = found && now.ready == 0 && now.consumers == 0 ? 1 : 0;
-        one.ready = static_cast<std::int64_t>(now.ready);
-        one.max_unacked = static_cast<std::int64_t>(now.consumers) * queue.prefetch;
-        one.dead = messages(full + ".dead");
+        status.empty_checks = found && now.ready == 0 && now.consumers == 0 ? 1 : 0;
+        status.ready = static_cast<std::int64_t>(now.ready);
+        status.max_unacked = static_cast<std::int64_t>(now.consumers) * queue.prefetch;
+        status.dead = messages(full + ".dead");
         for (const auto& waiting : amqp::retry_queues(full))
-            one.retrying += messages(waiting);
-        out.push_back(std::move(one));
+            status.retrying += messages(waiting);
+        out.push_back(std::move(status));
     }
     return out;
 }
@@ -58,8 +58,8 @@ void update_depth_metrics(const queue_status& queue)
 // While messages wait in the queue, the consumers hold their full prefetch of other messages, which no queue shows.
 std::int64_t count_missing_events(const queue_status& queue)
 {
-    const auto in_hand = queue.ready > 0 ? queue.max_unacked : 0;
-    return std::max<std::int64_t>(0, queue.count.unsettled - queue.ready - queue.retrying - in_hand);
+    const auto max_in_flight = queue.ready > 0 ? queue.max_unacked : 0;
+    return std::max<std::int64_t>(0, queue.count.unsettled - queue.ready - queue.retrying - max_in_flight);
 }
 
 } // namespace
@@ -74,8 +74,8 @@ async::task<void> queue_monitor::check_queues()
         co_return;
     // One connection per check: no heartbeats are sent while idle, so the broker would close a persistent one.
     const auto work = [broker = broker_] {
-        amqp::inspector inside(broker);
-        return read_queue_depths(inside, broker.prefix);
+        amqp::inspector inspector(broker);
+        return read_queue_depths(inspector, broker.prefix);
     };
     auto found = co_await threads_.run(work);
     std::map<std::string, std::int64_t> dead;

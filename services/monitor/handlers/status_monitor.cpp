@@ -35,18 +35,18 @@ status_monitor::status_monitor(
 async::task<void> status_monitor::check_components()
 {
     const bool has_site = co_await is_site_up();
-    std::set<std::string> known;
+    std::set<std::string> outages;
     auto body = [&](db::transaction& tx) {
         auto broken = find_failing_components(tx, target_);
         if (!has_site)
             broken.insert("site");
-        std::set<std::string> sure;
+        std::set<std::string> confirmed;
         std::set_intersection(broken.begin(), broken.end(), suspected_.begin(), suspected_.end(),
-            std::inserter(sure, sure.end()));
+            std::inserter(confirmed, confirmed.end()));
         if (db_down_since_)
             record_database_outage(tx, *db_down_since_);
-        record_outages(tx, sure);
-        known = std::move(sure);
+        record_outages(tx, confirmed);
+        outages = std::move(confirmed);
         return broken;
     };
     try {
@@ -58,23 +58,23 @@ async::task<void> status_monitor::check_components()
         throw;
     }
     db_down_since_.reset();
-    update_component_metrics(known);
+    update_component_metrics(outages);
 }
 
 async::task<bool> status_monitor::is_site_up()
 {
-    http::client_request asked;
-    asked.destination = http::destination::internal;
-    asked.url = gateway_url_ + "/healthz";
-    asked.deadline = std::chrono::seconds(5);
-    const auto got = co_await web_.send(asked);
-    co_return got.has_value() && got->status == 200;
+    http::client_request request;
+    request.destination = http::destination::internal;
+    request.url = gateway_url_ + "/healthz";
+    request.deadline = std::chrono::seconds(5);
+    const auto response = co_await web_.send(request);
+    co_return response.has_value() && response->status == 200;
 }
 
 async::task<void> status_monitor::process_new_events()
 {
-    constexpr int many = 1000;
-    int rows = many;
+    constexpr int batch_size = 1000;
+    int rows = batch_size;
     const auto body = [&](db::transaction& tx) { return process_log_batch(tx, inbox_expected_from_, rows); };
     for (bool more = true; more;) {
         log_batch step;
@@ -94,7 +94,7 @@ async::task<void> status_monitor::process_new_events()
         if (!error.empty()) {
             log::error("could not count a logged event, skipping it", {{"error", error}});
             co_await db_.transact(skip_next_event);
-            rows = many;
+            rows = batch_size;
             continue;
         }
         for (const auto& unlock : step.opened) {
@@ -113,7 +113,7 @@ async::task<void> status_monitor::process_new_events()
 
 async::task<void> status_monitor::update_latency_metrics()
 {
-    const auto pace =
+    const auto latencies =
         co_await db_.transact([this](db::transaction& tx) { return load_unlock_latency(tx, target_); });
     const auto show = [](std::int64_t course_id, const char* quantile, double seconds) {
         metrics::get_gauge("coursegate_access_seconds",
@@ -122,7 +122,7 @@ async::task<void> status_monitor::update_latency_metrics()
             .set(seconds);
     };
     auto before = std::exchange(measured_, {});
-    for (const auto& latency : pace) {
+    for (const auto& latency : latencies) {
         show(latency.course_id, "0.5", latency.p50);
         show(latency.course_id, "0.95", latency.p95);
         show(latency.course_id, "0.99", latency.p99);

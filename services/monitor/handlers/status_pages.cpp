@@ -15,24 +15,24 @@ namespace coursegate::monitor {
 namespace {
 
 using site::visitor;
-using texts::say;
+using texts::msg;
 
 struct component_label
 {
     std::string_view part, name, impact;
 };
 constexpr std::array<component_label, status_components.size()> component_labels{{
-    {"videos", say("Video unlocking"),
-        say("New videos are unlocking later than usual. No progress is lost, and they will unlock "
+    {"videos", msg("Video unlocking"),
+        msg("New videos are unlocking later than usual. No progress is lost, and they will unlock "
             "automatically.")},
-    {"site", say("Website"), say("Some pages may not load. Please try again in a few minutes.")},
-    {"bot", say("Telegram bot"),
-        say("The bot is not responding. You can still watch your videos on this site.")},
-    {"stepik", say("Stepik"),
-        say("We cannot sync your Stepik progress right now. Keep learning: your progress counts, and "
+    {"site", msg("Website"), msg("Some pages may not load. Please try again in a few minutes.")},
+    {"bot", msg("Telegram bot"),
+        msg("The bot is not responding. You can still watch your videos on this site.")},
+    {"stepik", msg("Stepik"),
+        msg("We cannot sync your Stepik progress right now. Keep learning: your progress counts, and "
             "your videos will unlock later.")},
-    {"boomstream", say("Boomstream (video hosting)"),
-        say("New videos will unlock later, and unlocked videos may not play. Please try again in a few "
+    {"boomstream", msg("Boomstream (video hosting)"),
+        msg("New videos will unlock later, and unlocked videos may not play. Please try again in a few "
             "minutes.")},
 }};
 
@@ -46,38 +46,39 @@ std::string format_seconds(double seconds, const context& ctx, const site::page_
 // The status of each component, with the start time of any outage.
 nlohmann::json components_json(const status_history& history, const site::page_translator& tr)
 {
-    nlohmann::json out{{"headline", tr.text(say("All systems operational"))}, {"is_broken", false},
+    nlohmann::json out{{"headline", tr.text(msg("All systems operational"))}, {"is_broken", false},
         {"parts", nlohmann::json::array()}};
     for (const auto& label : component_labels) {
         if (label.part == "bot" && !history.has_bot)
             continue;
-        nlohmann::json one{
-            {"name", tr.text(label.name)}, {"look", "open"}, {"state", tr.text(say("operational"))}};
+        nlohmann::json component{
+            {"name", tr.text(label.name)}, {"look", "open"}, {"state", tr.text(msg("operational"))}};
         for (const auto& outage : history.outages)
             if (outage.part == label.part && !outage.ended_at) {
-                out["headline"] = tr.text(say("Some systems are having problems"));
+                out["headline"] = tr.text(msg("Some systems are having problems"));
                 out["is_broken"] = true;
-                one["look"] = "failed";
-                one["state"] = tr.text(say("outage"));
-                one["meaning"] = tr.text(label.impact);
-                one["since"] = tr.text(say("since {since}"), {{"since", tr.format_time(outage.started_at)}});
+                component["look"] = "failed";
+                component["state"] = tr.text(msg("outage"));
+                component["meaning"] = tr.text(label.impact);
+                component["since"] =
+                    tr.text(msg("since {since}"), {{"since", tr.format_time(outage.started_at)}});
             }
-        out["parts"].push_back(std::move(one));
+        out["parts"].push_back(std::move(component));
     }
     return out;
 }
 
-async::task<http::response> status_page(const context& ctx, http::request&, const visitor& who)
+async::task<http::response> status_page(const context& ctx, http::request&, const visitor& viewer)
 {
     const auto history = co_await ctx.db.snapshot(load_status_history);
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto data = components_json(history, tr);
     data["promise"] =
-        tr.text(say("After you pass a lesson on Stepik, its video unlocks automatically, usually within "
+        tr.text(msg("After you pass a lesson on Stepik, its video unlocks automatically, usually within "
                     "{target}."),
             {{"target", format_seconds(static_cast<double>(ctx.target.count()), ctx, tr)}});
     if (history.median_seconds)
-        data["usual"] = tr.text(say("In the last 24 hours, the typical wait was {usual}."),
+        data["usual"] = tr.text(msg("In the last 24 hours, the typical wait was {usual}."),
             {{"usual", format_seconds(std::max(1.0, *history.median_seconds), ctx, tr)}});
     auto past = nlohmann::json::array();
     for (const auto& outage : history.outages)
@@ -106,28 +107,28 @@ async::task<http::response> uptime_check_route(const context& ctx, http::request
 nlohmann::json canary_json(
     const context& ctx, const site::page_translator& tr, const std::optional<canary_result>& last)
 {
-    nlohmann::json out{{"look", "moving"}, {"when", ""}, {"state", tr.text(say("not run yet"))}};
+    nlohmann::json out{{"look", "moving"}, {"when", ""}, {"state", tr.text(msg("not run yet"))}};
     if (!ctx.has_canary)
-        out["state"] = tr.text(say("not configured: set CANARY_STUDENT"));
+        out["state"] = tr.text(msg("not configured: set CANARY_STUDENT"));
     if (!last)
         return out;
-    out["when"] = tr.text(say("{ago}, took {took}"),
+    out["when"] = tr.text(msg("{ago}, took {took}"),
         {{"ago", tr.time_ago(last->ended_at)}, {"took", format_seconds(last->seconds, ctx, tr)}});
     out["look"] = last->component.empty() ? "open" : "failed";
     out["state"] = last->component.empty()
-                       ? tr.text(say("check passed"))
-                       : tr.text(say("failed at: {component}"), {{"component", last->component}});
+                       ? tr.text(msg("check passed"))
+                       : tr.text(msg("failed at: {component}"), {{"component", last->component}});
     out["detail"] = last->detail;
     return out;
 }
 
 nlohmann::json queue_json(const site::page_translator& tr, const queue_status& queue)
 {
-    const auto waits = std::max(queue.count.unsettled, queue.ready + queue.retrying);
-    const auto done = std::max<std::int64_t>(
-        0, queue.count.received - queue.count.dropped - queue.count.dead_lettered - waits);
+    const auto pending = std::max(queue.count.unsettled, queue.ready + queue.retrying);
+    const auto processed = std::max<std::int64_t>(
+        0, queue.count.received - queue.count.dropped - queue.count.dead_lettered - pending);
     return {{"name", queue.name}, {"came", tr.number(queue.count.received)},
-        {"done", queue.is_counted ? tr.number(done) : std::string("–")},
+        {"done", queue.is_counted ? tr.number(processed) : std::string("–")},
         {"waits", tr.number(queue.ready + queue.retrying)}, {"dead", tr.number(queue.dead)},
         {"dropped", queue.is_counted ? tr.number(queue.count.dropped) : std::string("–")},
         {"lost", queue.is_counted ? tr.number(queue.lost) : std::string("–")}, {"is_lost", queue.lost > 0}};
@@ -140,33 +141,33 @@ std::vector<site::alert> outage_alerts(const status_history& history, const site
         for (const auto& label : component_labels)
             if (outage.part == label.part && !outage.ended_at)
                 out.push_back(
-                    {"outage-" + outage.part, true, tr.text(label.name) + ": " + tr.text(say("outage")),
-                        {tr.text(say("since {since}"), {{"since", tr.format_time(outage.started_at)}})}, {},
-                        {}, {tr.text(say("Students read: “{text}”"), {{"text", tr.text(label.impact)}})}});
+                    {"outage-" + outage.part, true, tr.text(label.name) + ": " + tr.text(msg("outage")),
+                        {tr.text(msg("since {since}"), {{"since", tr.format_time(outage.started_at)}})}, {},
+                        {}, {tr.text(msg("Students read: “{text}”"), {{"text", tr.text(label.impact)}})}});
     return out;
 }
 
 // A section of web-gateway's Health page. Authors see only what is broken.
-async::task<http::response> health_page(const context& ctx, http::request&, const visitor& who)
+async::task<http::response> health_page(const context& ctx, http::request&, const visitor& viewer)
 {
-    const auto may = site::rights_of(who);
+    const auto may = site::rights_of(viewer);
     std::optional<canary_result> last;
     status_history history;
-    const auto pace = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto latencies = co_await ctx.db.snapshot([&](db::transaction& tx) {
         last = find_last_canary_result(tx);
         history = load_status_history(tx);
         return may.sees_all ? load_unlock_latency(tx, ctx.target) : std::vector<unlock_latency>();
     });
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto seconds = [&](double s) { return format_seconds(s, ctx, tr); };
     nlohmann::json data;
     data["courses"] = data["queues"] = nlohmann::json::array();
     data["target"] = seconds(static_cast<double>(ctx.target.count()));
     data["sees_all"] = may.sees_all;
-    for (const auto& latency : pace)
+    for (const auto& latency : latencies)
         data["courses"].push_back({{"course_title", latency.title}, {"videos", tr.number(latency.videos)},
             {"in_time",
-                tr.text(say("{n} %"), {{"n", std::to_string(static_cast<int>(latency.in_time * 100))}})},
+                tr.text(msg("{n} %"), {{"n", std::to_string(static_cast<int>(latency.in_time * 100))}})},
             {"p50", seconds(latency.p50)}, {"p95", seconds(latency.p95)}});
     data["no_courses"] = data["courses"].empty();
     if (may.sees_all) {
@@ -180,7 +181,7 @@ async::task<http::response> health_page(const context& ctx, http::request&, cons
     auto alerts = outage_alerts(history, tr);
     if (data.contains("has_lost"))
         alerts.push_back(
-            {"lost", true, tr.text(say("Messages were lost")), {}, {tr.text(say("Queues")), "#queues"}});
+            {"lost", true, tr.text(msg("Messages were lost")), {}, {tr.text(msg("Queues")), "#queues"}});
     data["is_broken"] = !alerts.empty();
     data["alerts"] = site::alerts_json(std::move(alerts));
     auto part = ctx.pages.render_content("health", data, tr.seen_by);

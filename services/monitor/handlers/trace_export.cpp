@@ -62,13 +62,13 @@ nlohmann::json traces_json(const std::vector<unlock_trace>& all)
     std::map<std::string, nlohmann::json> spans; // by the service that runs the stage
     for (const auto& pass : all) {
         const trace pass_trace(pass);
-        const auto wanted = pass.requested_at.value_or(pass.confirmed_at);
+        const auto requested_at = pass.requested_at.value_or(pass.confirmed_at);
         spans["coursegate"].push_back(pass_trace.span_json(0, "unlock video for passed lesson", internal_kind,
             pass.latest_passed_at, pass.notified_at.value_or(pass.confirmed_at)));
         spans["stepik-sync"].push_back(pass_trace.span_json(
             1, "detect passed lesson on Stepik", internal_kind, pass.latest_passed_at, pass.seen_at));
         spans["boomstream-grant"].push_back(
-            pass_trace.span_json(2, "evaluate access rules", internal_kind, pass.seen_at, wanted));
+            pass_trace.span_json(2, "evaluate access rules", internal_kind, pass.seen_at, requested_at));
         if (pass.requested_at)
             spans["boomstream-grant"].push_back(pass_trace.span_json(
                 3, "ask Boomstream", client_kind, *pass.requested_at, pass.confirmed_at));
@@ -78,12 +78,12 @@ nlohmann::json traces_json(const std::vector<unlock_trace>& all)
     }
     auto resources = nlohmann::json::array();
     for (auto& [service, list] : spans) {
-        nlohmann::json one;
-        one["resource"]["attributes"] =
+        nlohmann::json resource;
+        resource["resource"]["attributes"] =
             nlohmann::json::array({span_attribute("service.name", {{"stringValue", service}})});
-        one["scopeSpans"] =
+        resource["scopeSpans"] =
             nlohmann::json::array({{{"scope", {{"name", "coursegate.monitor"}}}, {"spans", list}}});
-        resources.push_back(std::move(one));
+        resources.push_back(std::move(resource));
     }
     return {{"resourceSpans", resources}};
 }
@@ -94,19 +94,19 @@ std::optional<http::headers> parse_collector_headers(std::string_view list)
 {
     http::headers out;
     while (!list.empty()) {
-        const auto one = list.substr(0, list.find(','));
-        list.remove_prefix(std::min(list.size(), one.size() + 1));
-        const auto equals = one.find('=');
-        const auto name = base::trimmed(one.substr(0, equals));
-        if (equals == one.npos || name.empty() || name.find_first_of(" :\"'") != name.npos)
+        const auto header = list.substr(0, list.find(','));
+        list.remove_prefix(std::min(list.size(), header.size() + 1));
+        const auto equals = header.find('=');
+        const auto name = base::trimmed(header.substr(0, equals));
+        if (equals == header.npos || name.empty() || name.find_first_of(" :\"'") != name.npos)
             return std::nullopt;
-        const std::string value(base::trimmed(one.substr(equals + 1)));
+        const std::string value(base::trimmed(header.substr(equals + 1)));
         out.set(std::string(name), base::percent_decode(value).value_or(value));
     }
     return out;
 }
 
-async::task<bool> export_traces(db::pool& db, http::client& web, const collector& to)
+async::task<bool> export_traces(db::pool& db, http::client& web, const collector& destination)
 {
     const auto all =
         co_await db.read_once([](db::transaction& tx) { return claim_unexported_traces(tx, max_traces); });
@@ -115,9 +115,9 @@ async::task<bool> export_traces(db::pool& db, http::client& web, const collector
     http::client_request sent;
     sent.destination = http::destination::internal;
     sent.method = "POST";
-    sent.url = to.url + "/v1/traces";
+    sent.url = destination.url + "/v1/traces";
     sent.body = traces_json(all).dump();
-    sent.headers = parse_collector_headers(to.headers.expose()).value();
+    sent.headers = parse_collector_headers(destination.headers.expose()).value();
     sent.headers.set("Content-Type", "application/json");
     const auto answered = co_await web.send(sent);
     const int status = answered.has_value() ? answered->status : 0;

@@ -24,6 +24,6 @@ std::optional<http::headers> parse_collector_headers(std::string_view list);
 
 // Exports up to a hundred finished traces. Traces older than an hour are skipped, so a longer outage of the
 // collector loses some. True: there may be more.
-async::task<bool> export_traces(db::pool& db, http::client& web, const collector& to);
+async::task<bool> export_traces(db::pool& db, http::client& web, const collector& destination);
 
 } // namespace coursegate::monitor

@@ -101,17 +101,17 @@ std::optional<canary_run> start_canary_run(
 {
     canary_run out;
     out.run_id = base::new_uuid();
-    const auto begun =
+    const auto inserted =
         tx.exec(insert_round, out.run_id, email, static_cast<std::int64_t>(unlock_interval.count()));
-    if (begun.empty())
+    if (inserted.empty())
         return std::nullopt;
-    out.user_id = db::get<base::uuid>(begun[0], "user_id");
-    out.course_id = db::get<std::int64_t>(begun[0], "course_id");
-    out.lesson_id = db::get_optional<std::int64_t>(begun[0], "lesson_id");
+    out.user_id = db::get<base::uuid>(inserted[0], "user_id");
+    out.course_id = db::get<std::int64_t>(inserted[0], "course_id");
+    out.lesson_id = db::get_optional<std::int64_t>(inserted[0], "lesson_id");
     events::sync_requested event;
     event.request_id = out.run_id;
     event.course_id = out.course_id;
-    event.stepik_user_id = db::get<std::int64_t>(begun[0], "stepik_user_id");
+    event.stepik_user_id = db::get<std::int64_t>(inserted[0], "stepik_user_id");
     event.requested_by = canary_service;
     outbox::add(tx, canary_service, event);
     return out;

@@ -101,9 +101,9 @@ status_history load_status_history(db::transaction& tx)
     status_history out;
     for (const auto& r : tx.exec(select_outages))
         out.outages.push_back(db::read<outage>(r));
-    const auto usual = tx.exec(select_median)[0];
-    out.has_bot = db::get<bool>(usual, "has_bot");
-    out.median_seconds = db::get_optional<double>(usual, "usual_seconds");
+    const auto median = tx.exec(select_median)[0];
+    out.has_bot = db::get<bool>(median, "has_bot");
+    out.median_seconds = db::get_optional<double>(median, "usual_seconds");
     return out;
 }
 

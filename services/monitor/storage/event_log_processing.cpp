@@ -69,12 +69,12 @@ struct queue_bindings
     std::vector<std::string> queues, types;
 };
 
-queue_bindings list_queue_bindings(const std::function<bool(const amqp::queue&)>& takes)
+queue_bindings list_queue_bindings(const std::function<bool(const amqp::queue&)>& predicate)
 {
     queue_bindings out;
     for (const auto& queue : slices::full_topology().queues)
         for (const auto& key : queue.bindings)
-            if (takes(queue)) {
+            if (predicate(queue)) {
                 out.queues.push_back(queue.name);
                 out.types.push_back(key.substr(0, key.find('.')));
             }
@@ -116,7 +116,8 @@ log_batch process_log_batch(db::transaction& tx, base::time_point inbox_expected
     const auto seq = db::get<std::int64_t>(end[0], "seq");
     out.more = db::get<std::int64_t>(end[0], "rows") == page_rows;
     static const auto all = list_queue_bindings([](const amqp::queue&) { return true; });
-    static const auto noted = list_queue_bindings([](const amqp::queue& queue) { return !queue.uses_inbox; });
+    static const auto bindings_without_inbox =
+        list_queue_bindings([](const amqp::queue& queue) { return !queue.uses_inbox; });
     const std::vector<db::param> page{from_xid, from_seq, xid, seq};
     const auto page_with = [&](const queue_bindings& bindings) {
         auto args = page;
@@ -124,12 +125,12 @@ log_batch process_log_batch(db::transaction& tx, base::time_point inbox_expected
         args.emplace_back(bindings.types);
         return args;
     };
-    auto page_of_notes = page_with(noted);
-    page_of_notes.emplace_back(inbox_expected_from);
-    const auto done = tx.exec_batch("monitor.follow_log",
+    auto inbox_args = page_with(bindings_without_inbox);
+    inbox_args.emplace_back(inbox_expected_from);
+    const auto results = tx.exec_batch("monitor.follow_log",
         {{record_videos, page}, {record_notified, page}, {count_arrivals, page_with(all)}, {await_work, page},
-            {await_inbox_rows, page_of_notes}, {advance_cursor, {xid, seq}}});
-    for (const auto& r : done[0])
+            {await_inbox_rows, inbox_args}, {advance_cursor, {xid, seq}}});
+    for (const auto& r : results[0])
         out.opened.push_back({db::get<std::int64_t>(r, "course_id"), db::get<double>(r, "seconds")});
     return out;
 }

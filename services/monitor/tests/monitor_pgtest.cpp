@@ -114,125 +114,127 @@ std::string grant_event_json(const std::string& grant_id, int seconds)
 
 TEST_CASE("an unprocessed lesson_passed counts as missing until it is processed")
 {
-    monitor_fixture s;
-    s.log_event("lesson_passed", pass, a_while_ago);
-    s.log_event("lesson_passed", R"({"course_id": 5, "lesson_id": 51, "stepik_user_id": 901})",
+    monitor_fixture fixture;
+    fixture.log_event("lesson_passed", pass, a_while_ago);
+    fixture.log_event("lesson_passed", R"({"course_id": 5, "lesson_id": 51, "stepik_user_id": 901})",
         a_while_ago); // has no account
-    auto passes = s.settle_and_count()["boomstream-grant.passes"];
+    auto passes = fixture.settle_and_count()["boomstream-grant.passes"];
     CHECK(passes.received == 2);
     CHECK(passes.unsettled == 1);
-    s.sql(
+    fixture.sql(
         "insert into access.lesson_decisions (user_id, course_id, lesson_id, open, reason, detail) values ('" +
-        s.anna + "', 5, 51, false, 'not_passed', '')");
-    CHECK(s.settle_and_count()["boomstream-grant.passes"].unsettled == 1); // as it was before the pass
-    s.in_transaction(recover_lost_passes);
-    CHECK(s.query_value("select type from monitor.outbox") == "(none)"); // it may still be in progress
-    s.sql("update monitor.pending_events set arrived_at = arrived_at - interval '90 seconds'");
-    s.in_transaction(recover_lost_passes);
-    s.in_transaction(recover_lost_passes);
-    CHECK(s.query_value("select string_agg(type, ' ') from monitor.outbox") == "entitlement_changed");
-    s.sql("update access.lesson_decisions set reason = 'no_video'");
-    CHECK(s.settle_and_count()["boomstream-grant.passes"].unsettled == 0);
+        fixture.anna + "', 5, 51, false, 'not_passed', '')");
+    CHECK(fixture.settle_and_count()["boomstream-grant.passes"].unsettled == 1); // as it was before the pass
+    fixture.in_transaction(recover_lost_passes);
+    CHECK(fixture.query_value("select type from monitor.outbox") == "(none)"); // it may still be in progress
+    fixture.sql("update monitor.pending_events set arrived_at = arrived_at - interval '90 seconds'");
+    fixture.in_transaction(recover_lost_passes);
+    fixture.in_transaction(recover_lost_passes);
+    CHECK(fixture.query_value("select string_agg(type, ' ') from monitor.outbox") == "entitlement_changed");
+    fixture.sql("update access.lesson_decisions set reason = 'no_video'");
+    CHECK(fixture.settle_and_count()["boomstream-grant.passes"].unsettled == 0);
 }
 
 TEST_CASE("an unreadable event is skipped, and later events are still counted")
 {
-    monitor_fixture s;
-    s.log_event("lesson_passed", pass, a_while_ago);
-    s.log_event("lesson_passed", R"({"course_id": "the fifth"})", a_while_ago);
-    s.log_event("lesson_passed", pass, a_while_ago);
-    http::client web{s.loop.get_executor()};
-    status_monitor watch{s.pool, web, "http://127.0.0.1:1", std::chrono::seconds(60)};
-    testkit::run(s.loop, [&] { return watch.process_new_events(); });
-    CHECK(s.settle_and_count()["boomstream-grant.passes"].received == 2);
+    monitor_fixture fixture;
+    fixture.log_event("lesson_passed", pass, a_while_ago);
+    fixture.log_event("lesson_passed", R"({"course_id": "the fifth"})", a_while_ago);
+    fixture.log_event("lesson_passed", pass, a_while_ago);
+    http::client web{fixture.loop.get_executor()};
+    status_monitor watch{fixture.pool, web, "http://127.0.0.1:1", std::chrono::seconds(60)};
+    testkit::run(fixture.loop, [&] { return watch.process_new_events(); });
+    CHECK(fixture.settle_and_count()["boomstream-grant.passes"].received == 2);
 }
 
 TEST_CASE("dead letters and discarded messages do not count as missing")
 {
-    monitor_fixture s;
-    s.log_event("lesson_passed", pass, a_while_ago);
-    CHECK(s.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
-    s.sql("update monitor.pending_events set arrived_at = arrived_at - interval '2 days'");
-    s.in_transaction(purge_old_rows); // a dead letter does not mask another missing event
-    CHECK(s.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
-    CHECK(s.query_value("select count(*) from monitor.pending_events") == "1");
-    s.sql("update monitor.pending_events set dead_lettered_at = dead_lettered_at - interval '2 minutes'");
-    const auto passes = s.settle_and_count()["boomstream-grant.passes"];
+    monitor_fixture fixture;
+    fixture.log_event("lesson_passed", pass, a_while_ago);
+    CHECK(fixture.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
+    fixture.sql("update monitor.pending_events set arrived_at = arrived_at - interval '2 days'");
+    fixture.in_transaction(purge_old_rows); // a dead letter does not mask another missing event
+    CHECK(fixture.settle_and_count(1)["boomstream-grant.passes"].unsettled == 0);
+    CHECK(fixture.query_value("select count(*) from monitor.pending_events") == "1");
+    fixture.sql(
+        "update monitor.pending_events set dead_lettered_at = dead_lettered_at - interval '2 minutes'");
+    const auto passes = fixture.settle_and_count()["boomstream-grant.passes"];
     CHECK(passes.unsettled == 0);
     CHECK(passes.dropped == 1);
 }
 
 TEST_CASE("an event counts as missing in every queue whose consumer has no inbox row for it")
 {
-    monitor_fixture s;
+    monitor_fixture fixture;
     const auto note = [&](const std::string& id) {
-        s.sql("insert into guests.inbox (handler, message_id) select 'guest-list.accounts', " + id);
+        fixture.sql("insert into guests.inbox (handler, message_id) select 'guest-list.accounts', " + id);
     };
-    s.log_event("account_linked", "{}", a_while_ago);
-    s.process_log(base::now()); // an older consumer version may write no inbox rows
-    s.log_event("account_linked", "{}", a_while_ago);
-    const auto accounts = s.settle_and_count()["guest-list.accounts"];
+    fixture.log_event("account_linked", "{}", a_while_ago);
+    fixture.process_log(base::now()); // an older consumer version may write no inbox rows
+    fixture.log_event("account_linked", "{}", a_while_ago);
+    const auto accounts = fixture.settle_and_count()["guest-list.accounts"];
     CHECK(accounts.received == 2);
     CHECK(accounts.unsettled == 1);
     note("event_id::text from accounts.event_log");
-    CHECK(s.settle_and_count()["guest-list.accounts"].unsettled == 0);
+    CHECK(fixture.settle_and_count()["guest-list.accounts"].unsettled == 0);
 }
 
 TEST_CASE("the events of a module that was disabled do not count as missing when it is enabled again")
 {
-    monitor_fixture s;
-    s.log_event("account_linked", "{}", a_while_ago);
-    REQUIRE(s.settle_and_count()["guest-list.accounts"].unsettled == 1);
+    monitor_fixture fixture;
+    fixture.log_event("account_linked", "{}", a_while_ago);
+    REQUIRE(fixture.settle_and_count()["guest-list.accounts"].unsettled == 1);
     {
         const slices::scoped_modules without_guests(slices::module_set{"monitor", "rewards"});
-        s.settle_and_count();
+        fixture.settle_and_count();
     }
-    auto counts = s.settle_and_count();
+    auto counts = fixture.settle_and_count();
     CHECK(counts["guest-list.accounts"].unsettled == 0);
     CHECK(counts["rewards.accounts"].unsettled == 1);
 }
 
 TEST_CASE("staff see unlock latency; the public sees component status and outage start times")
 {
-    monitor_fixture s;
-    s.log_event("grant_issued", grant_event_json(base::to_string(base::new_uuid()), 10));
-    s.log_event("grant_issued", grant_event_json(base::to_string(base::new_uuid()), 70));
-    CHECK(s.process_log().opened.size() == 2);
-    CHECK(s.process_log().opened.empty());
-    const auto health = s.gateway.get(s.admin, "/admin/health").text;
+    monitor_fixture fixture;
+    fixture.log_event("grant_issued", grant_event_json(base::to_string(base::new_uuid()), 10));
+    fixture.log_event("grant_issued", grant_event_json(base::to_string(base::new_uuid()), 70));
+    CHECK(fixture.process_log().opened.size() == 2);
+    CHECK(fixture.process_log().opened.empty());
+    const auto health = fixture.gateway.get(fixture.admin, "/admin/health").text;
     CHECK(health.find("50 %") != health.npos);
     CHECK(health.find("Loops") != health.npos);
 
-    CHECK(s.gateway.get(s.anonymous, "/status").text.find("All systems operational") != std::string::npos);
-    CHECK(s.gateway.get(s.anonymous, "/status/indicator").status == 200);
+    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.find("All systems operational") !=
+          std::string::npos);
+    CHECK(fixture.gateway.get(fixture.anonymous, "/status/indicator").status == 200);
     const auto load = [](db::transaction& tx) {
         return find_failing_components(tx, std::chrono::seconds(60));
     };
     const auto fail =
         "insert into monitor.canary_runs (run_id, user_id, course_id, ended_at, component) values (gen_random_uuid(), '" +
-        s.anna + "', 5, now(), 'boomstream')";
-    s.sql(fail);
-    CHECK(s.in_transaction(load).empty()); // it is tried again first
-    s.sql(fail);
-    const auto broken = s.in_transaction(load);
+        fixture.anna + "', 5, now(), 'boomstream')";
+    fixture.sql(fail);
+    CHECK(fixture.in_transaction(load).empty()); // it is tried again first
+    fixture.sql(fail);
+    const auto broken = fixture.in_transaction(load);
     CHECK(broken == std::set<std::string>{"boomstream", "videos"});
-    s.in_transaction([&](db::transaction& tx) { record_outages(tx, broken); });
-    CHECK(
-        s.gateway.get(s.anonymous, "/status").text.find("New videos will unlock later") != std::string::npos);
-    CHECK(s.gateway.get(s.anonymous, "/status/indicator").status == 503);
-    CHECK_THAT(s.gateway.get(s.admin, "/admin/health").text,
+    fixture.in_transaction([&](db::transaction& tx) { record_outages(tx, broken); });
+    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.find("New videos will unlock later") !=
+          std::string::npos);
+    CHECK(fixture.gateway.get(fixture.anonymous, "/status/indicator").status == 503);
+    CHECK_THAT(fixture.gateway.get(fixture.admin, "/admin/health").text,
         Catch::Contains("data-broken") && Catch::Contains(R"(class="alert bad" id="outage-boomstream")"));
-    s.in_transaction([](db::transaction& tx) { record_outages(tx, {}); });
-    CHECK(s.gateway.get(s.anonymous, "/status").text.find("Incidents in the last 30 days") !=
+    fixture.in_transaction([](db::transaction& tx) { record_outages(tx, {}); });
+    CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.find("Incidents in the last 30 days") !=
           std::string::npos);
 }
 
 TEST_CASE("a cohort that waits for its videos is no outage while its queue moves")
 {
-    monitor_fixture s;
+    monitor_fixture fixture;
     const auto is_outage = [&](const std::string& change) {
-        s.sql(change);
-        const auto broken = s.in_transaction(
+        fixture.sql(change);
+        const auto broken = fixture.in_transaction(
             [](db::transaction& tx) { return find_failing_components(tx, std::chrono::seconds(60)); });
         return broken.contains("videos");
     };
@@ -248,84 +250,90 @@ TEST_CASE("a cohort that waits for its videos is no outage while its queue moves
 
 TEST_CASE("a canary run syncs from Stepik, unlocks a lesson by entitlement, and locks it again")
 {
-    monitor_fixture s;
+    monitor_fixture fixture;
     const auto begin = [](db::transaction& tx) {
         return start_canary_run(tx, "Anna@example.org", std::chrono::hours(1));
     };
-    CHECK(!s.in_transaction(begin)); // enrolled nowhere
+    CHECK(!fixture.in_transaction(begin)); // enrolled nowhere
     const auto is_lost = [](db::transaction& tx) { return is_canary_missing(tx, "anna@example.org"); };
-    CHECK(!s.in_transaction(is_lost)); // the course has not been read yet
-    s.sql("insert into learning.courses (course_id, good_sweep_ended_at) values (5, now())");
-    CHECK(s.in_transaction(is_lost));
-    s.sql(
+    CHECK(!fixture.in_transaction(is_lost)); // the course has not been read yet
+    fixture.sql("insert into learning.courses (course_id, good_sweep_ended_at) values (5, now())");
+    CHECK(fixture.in_transaction(is_lost));
+    fixture.sql(
         "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep, discovery_source)"
         " values (5, 900, now(), now(), false, gen_random_uuid());"
         "insert into catalog.lesson_media (course_id, lesson_id, part, boom_media) values (5, 51, 1, 'HOP3CJoH')");
-    CHECK(!s.in_transaction(is_lost));
-    const auto r = s.in_transaction(begin);
-    REQUIRE(r);
-    CHECK(r->lesson_id == 51);
-    CHECK(!s.in_transaction(begin)); // one at a time
-    CHECK(s.query_value("select type from monitor.outbox") == "sync_requested");
+    CHECK(!fixture.in_transaction(is_lost));
+    const auto run = fixture.in_transaction(begin);
+    REQUIRE(run);
+    CHECK(run->lesson_id == 51);
+    CHECK(!fixture.in_transaction(begin)); // one at a time
+    CHECK(fixture.query_value("select type from monitor.outbox") == "sync_requested");
 
     // the previous request has no result yet, so "too soon" is not a result either
-    const auto is_read = [&](db::transaction& tx) { return sync_step_status(tx, *r).is_done; };
-    const std::string asked =
+    const auto is_read = [&](db::transaction& tx) { return sync_step_status(tx, *run).is_done; };
+    const std::string insert_request =
         "insert into learning.sync_requests (request_id, course_id, stepik_user_id, requested_by, "
         "requested_at, finished_at, outcome) values (";
-    s.sql(asked + "gen_random_uuid(), 5, 900, 'monitor', now() - interval '9 seconds', null, null)");
-    s.sql(asked + "'" + base::to_string(r->run_id) + "', 5, 900, 'monitor', now(), now(), 'cooldown')");
-    CHECK(!s.in_transaction(is_read));
-    s.sql(
+    fixture.sql(
+        insert_request + "gen_random_uuid(), 5, 900, 'monitor', now() - interval '9 seconds', null, null)");
+    fixture.sql(insert_request + "'" + base::to_string(run->run_id) +
+                "', 5, 900, 'monitor', now(), now(), 'cooldown')");
+    CHECK(!fixture.in_transaction(is_read));
+    fixture.sql(
         "update learning.sync_requests set finished_at = now(), outcome = 'checked' where finished_at is null");
-    CHECK(s.in_transaction(is_read));
+    CHECK(fixture.in_transaction(is_read));
 
     const std::string entitled =
         "select user_id::text from access.v_entitlements where slice = 'monitor' and lesson_id = 51";
-    s.in_transaction([&](db::transaction& tx) { unlock_canary_lesson(tx, *r); });
-    CHECK(s.query_value(entitled) == s.anna);
-    const auto opening = s.in_transaction([&](db::transaction& tx) { return unlock_step_status(tx, *r); });
+    fixture.in_transaction([&](db::transaction& tx) { unlock_canary_lesson(tx, *run); });
+    CHECK(fixture.query_value(entitled) == fixture.anna);
+    const auto opening =
+        fixture.in_transaction([&](db::transaction& tx) { return unlock_step_status(tx, *run); });
     CHECK(!opening.is_taken);
     CHECK(!opening.daemon_is_here);
-    s.in_transaction([&](db::transaction& tx) { lock_canary_lesson(tx, *r); });
-    CHECK(s.query_value(entitled) == "(none)");
-    CHECK(s.query_value("select count(*) from monitor.outbox where type = 'entitlement_changed'") == "2");
+    fixture.in_transaction([&](db::transaction& tx) { lock_canary_lesson(tx, *run); });
+    CHECK(fixture.query_value(entitled) == "(none)");
+    CHECK(
+        fixture.query_value("select count(*) from monitor.outbox where type = 'entitlement_changed'") == "2");
 
-    s.in_transaction([&](db::transaction& tx) { finish_canary_run(tx, *r, "", ""); });
-    const auto next = s.in_transaction(begin);
+    fixture.in_transaction([&](db::transaction& tx) { finish_canary_run(tx, *run, "", ""); });
+    const auto next = fixture.in_transaction(begin);
     REQUIRE(next);
     CHECK(!next->lesson_id); // Boomstream gets one buyer an hour
 }
 
 TEST_CASE("a collector gets each pass as a trace with a span for each stage, once")
 {
-    monitor_fixture s;
-    std::vector<nlohmann::json> got;
+    monitor_fixture fixture;
+    std::vector<nlohmann::json> received;
     std::string key;
     int status = 503;
     http::server_settings at;
     at.access_log = false;
-    http::server server{s.loop.get_executor(), at,
-        {{"POST", "/v1/traces", [&](http::request& r) -> async::task<http::response> {
-              got.push_back(nlohmann::json::parse(r.body));
-              key = r.headers.get("x-key").value_or("");
+    http::server server{fixture.loop.get_executor(), at,
+        {{"POST", "/v1/traces", [&](http::request& request) -> async::task<http::response> {
+              received.push_back(nlohmann::json::parse(request.body));
+              key = request.headers.get("x-key").value_or("");
               co_return http::response::json(status, nlohmann::json::object());
           }}}};
-    testkit::run(s.loop, [&] { return server.start(); });
-    http::client web{s.loop.get_executor()};
+    testkit::run(fixture.loop, [&] { return server.start(); });
+    http::client web{fixture.loop.get_executor()};
     const collector to{"http://127.0.0.1:" + std::to_string(server.port()), base::secret("x-key=a%20b")};
-    const auto send = [&] { testkit::run(s.loop, [&] { return export_traces(s.pool, web, to); }); };
+    const auto send = [&] {
+        testkit::run(fixture.loop, [&] { return export_traces(fixture.pool, web, to); });
+    };
 
-    s.log_event("grant_issued", grant_event_json("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e91", 10));
-    s.process_log();
+    fixture.log_event("grant_issued", grant_event_json("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e91", 10));
+    fixture.process_log();
     send(); // it is busy
     status = 200;
     send();
     send();
-    REQUIRE(got.size() == 2);
+    REQUIRE(received.size() == 2);
     CHECK(key == "a b");
     std::map<std::string, nlohmann::json> spans;
-    for (const auto& resource : got[1]["resourceSpans"])
+    for (const auto& resource : received[1]["resourceSpans"])
         for (const auto& span : resource["scopeSpans"][0]["spans"]) {
             CHECK(span["traceId"] == "018f3c6e7a1b7c229d1e0a4b5c6d7e91");
             CHECK(span["spanId"].get<std::string>().size() == 16);
@@ -336,5 +344,5 @@ TEST_CASE("a collector gets each pass as a trace with a span for each stage, onc
     CHECK(!root.contains("parentSpanId"));
     CHECK(spans["ask Boomstream"]["parentSpanId"] == root["spanId"]);
     CHECK(spans["ask Boomstream"]["endTimeUnixNano"] == root["endTimeUnixNano"]);
-    testkit::run(s.loop, [&] { return server.stop(); });
+    testkit::run(fixture.loop, [&] { return server.stop(); });
 }

@@ -39,9 +39,9 @@ struct wiring
     const context& ctx;
     std::vector<site::inner_route> routes{}; // behind web-gateway, as slice.json lists them
 
-    void add(const std::vector<site::inner_route>& more)
+    void add(const std::vector<site::inner_route>& new_routes)
     {
-        routes.insert(routes.end(), more.begin(), more.end());
+        routes.insert(routes.end(), new_routes.begin(), new_routes.end());
     }
 };
 

@@ -13,6 +13,6 @@ namespace coursegate::publisher {
 // With an `error`, the page shows this sentence and has the status 422. Throws `request_error` as load_visible_post()
 // does.
 async::task<http::response> show_post_page(
-    const context& ctx, const visitor& who, base::uuid post_id, std::string error = {});
+    const context& ctx, const visitor& viewer, base::uuid post_id, std::string error = {});
 
 } // namespace coursegate::publisher

@@ -19,16 +19,16 @@ namespace {
 
 post_facts sample_facts(const std::string& kind)
 {
-    post_facts f;
-    f.kind = kind;
-    f.title = "<b>{{price}}</b> & **C**";
-    f.course = "Go";
-    f.prices = {{150000, base::currency::rub}};
+    post_facts facts;
+    facts.kind = kind;
+    facts.title = "<b>{{price}}</b> & **C**";
+    facts.course = "Go";
+    facts.prices = {{150000, base::currency::rub}};
     if (kind == "show") {
-        f.starts_at = base::time_point(std::chrono::seconds(1'909'090'800)); // 2030-06-30 23:00 UTC
-        f.time_zone = "Europe/Kyiv";
+        facts.starts_at = base::time_point(std::chrono::seconds(1'909'090'800)); // 2030-06-30 23:00 UTC
+        facts.time_zone = "Europe/Kyiv";
     }
-    return f;
+    return facts;
 }
 
 // The sentence, and the same with each disguise of its word in [brackets].
@@ -38,21 +38,21 @@ std::vector<std::string> obfuscated_variants(const std::string& sentence)
     if (from == sentence.npos)
         return {sentence};
     const auto word = input::to_code_points(sentence.substr(from + 1, to - from - 1));
-    std::vector<std::u32string> all{word, word + word.back() + word.back(), U"", U""};
-    for (const auto c : word) {
+    std::vector<std::u32string> spellings{word, word + word.back() + word.back(), U"", U""};
+    for (const auto letter : word) {
         const std::u32string_view twins = U"aаeеoоcсpрyуxхiі";
-        all[2] += input::upper_case(c);
-        all[3] += twins.find(c) == twins.npos ? c : twins[twins.find(c) ^ 1U];
+        spellings[2] += input::upper_case(letter);
+        spellings[3] += twins.find(letter) == twins.npos ? letter : twins[twins.find(letter) ^ 1U];
     }
     for (const auto* between : {U" ", U".", U"-", U"\u200B", U"\u00AD", U"\u0301", U"\u3164", U"🔥", U"\n"}) {
-        all.emplace_back();
+        spellings.emplace_back();
         for (const auto c : word)
-            (all.back() += c) += between;
+            (spellings.back() += c) += between;
     }
-    all.push_back(word.substr(0, 2) + U"**" + word.substr(2) + U"**");
+    spellings.push_back(word.substr(0, 2) + U"**" + word.substr(2) + U"**");
     std::vector<std::string> out;
-    for (const auto& one : all)
-        out.push_back(sentence.substr(0, from) + input::to_utf8(one) + sentence.substr(to + 1));
+    for (const auto& spelling : spellings)
+        out.push_back(sentence.substr(0, from) + input::to_utf8(spelling) + sentence.substr(to + 1));
     return out;
 }
 
@@ -76,42 +76,42 @@ TEST_CASE("no hostile draft passes the rules, and honest drafts do")
 
 TEST_CASE("values are never read as placeholders or markup, and lines without a value are left out")
 {
-    auto f = sample_facts("show");
+    auto facts = sample_facts("show");
     CHECK(
-        render_post_text("**{{title}}**\n\n{{venue}}\n\n*{{date}}, {{time}}* a_b_c **x _y** z_", f, "uk", "",
-            "Реклама", "!")
+        render_post_text("**{{title}}**\n\n{{venue}}\n\n*{{date}}, {{time}}* a_b_c **x _y** z_", facts, "uk",
+            "", "Реклама", "!")
             .html ==
         "!\n\n<b>&lt;b&gt;{{price}}&lt;/b&gt; &amp; **C**</b>\n\n<i>1 липня 2030, 02:00 (Київ, UTC+3)</i> a_b_c "
         "<b>x _y</b> z_\n\nРеклама");
-    f.seats_left = 22;
-    CHECK(render_post_text("{{seats_left}}. Да, {{seats_left}}", f, "ru", "").plain ==
+    facts.seats_left = 22;
+    CHECK(render_post_text("{{seats_left}}. Да, {{seats_left}}", facts, "ru", "").plain ==
           "Осталось 22 места. Да, осталось 22 места");
 }
 
 TEST_CASE("a text that the rules accept fits into a message, whatever grows later")
 {
-    auto f = sample_facts("product");
+    auto facts = sample_facts("product");
     std::string text = "{{link}}\n";
-    while (validate_model_text(text + "Ёж {{title}}\n", f).empty())
+    while (validate_model_text(text + "Ёж {{title}}\n", facts).empty())
         text += "Ёж {{title}}\n";
-    CHECK(validate_model_text(text + "Ёж {{title}}\n", f).at(0).rule == "too_long");
+    CHECK(validate_model_text(text + "Ёж {{title}}\n", facts).at(0).rule == "too_long");
     const std::string long_line(1000, 'x');
-    CHECK_FALSE(render_post_text(text, f, "ru", "link", long_line, long_line).is_truncated);
-    f.title = long_line;
-    const auto grown = render_post_text(text, f, "ru", "link", long_line, long_line);
-    CHECK((grown.is_truncated && grown.length <= max_message_length && grown.plain.ends_with("x…")));
+    CHECK_FALSE(render_post_text(text, facts, "ru", "link", long_line, long_line).is_truncated);
+    facts.title = long_line;
+    const auto rendered = render_post_text(text, facts, "ru", "link", long_line, long_line);
+    CHECK((rendered.is_truncated && rendered.length <= max_message_length && rendered.plain.ends_with("x…")));
 }
 
 TEST_CASE("an announcement includes the subject's description, which is never read for placeholders")
 {
-    auto f = sample_facts(GENERATE("product", "course", "show"));
-    const auto text = templates_for(f.kind, GENERATE("en", "ru", "uk")).at(0).text;
-    const auto html = [&] { return render_post_text(text, f, "en", "link").html; };
+    auto facts = sample_facts(GENERATE("product", "course", "show"));
+    const auto text = templates_for(facts.kind, GENERATE("en", "ru", "uk")).at(0).text;
+    const auto html = [&] { return render_post_text(text, facts, "en", "link").html; };
     CHECK_THAT(html(), !Catch::Contains("\n\n\n"));
-    f.description = "We write **a game**.\n\nOnly {{price}} <i>\n\n" + std::string(800, 'x');
+    facts.description = "We write **a game**.\n\nOnly {{price}} <i>\n\n" + std::string(800, 'x');
     CHECK_THAT(html(), Catch::Contains("\n\nWe write <b>a game</b>.\n\nOnly {{price}} &lt;i&gt;\n\n"));
     CHECK_THAT(html(), !Catch::Contains("xxx"));
-    f.description = std::string(800, 'x');
+    facts.description = std::string(800, 'x');
     CHECK_THAT(html(), Catch::Contains(std::string(699, 'x') + "…\n\n"));
 }
 
@@ -130,11 +130,12 @@ TEST_CASE("an author is warned only of a price or a date that contradicts the fa
 {
     const auto f = sample_facts("show"); // 1,500 ₽, on Monday 1 July at 02:00 in Kyiv
     const auto flagged = [&](const std::string& text, int hours_before = 1) {
-        const auto found = validate_author_text(text, f, *f.starts_at - std::chrono::hours(hours_before));
+        const auto validation =
+            validate_author_text(text, f, *f.starts_at - std::chrono::hours(hours_before));
         std::string out;
-        for (const auto& error : found.errors)
+        for (const auto& error : validation.errors)
             out += error.rule;
-        for (const auto& warning : found.warnings)
+        for (const auto& warning : validation.warnings)
             out += warning.found;
         return out;
     };

@@ -42,16 +42,16 @@ simulation_result simulate_daily_checks(double first_share, double second_share)
 TEST_CASE("equal variants rarely get a winner, even when checked daily", "[results]")
 {
     const double share = GENERATE(0.01, 0.05, 0.4);
-    const auto seen = simulate_daily_checks(share, share);
-    CHECK(seen.verdicts[1] + seen.verdicts[2] <= 15);
-    CHECK(seen.missed <= 15);
+    const auto result = simulate_daily_checks(share, share);
+    CHECK(result.verdicts[1] + result.verdicts[2] <= 15);
+    CHECK(result.missed <= 15);
 }
 
 TEST_CASE("a variant that converts three times as well wins", "[results]")
 {
-    const auto seen = simulate_daily_checks(0.03, 0.09);
-    CHECK(seen.verdicts[2] >= 240);
-    CHECK(seen.verdicts[1] == 0);
+    const auto result = simulate_daily_checks(0.03, 0.09);
+    CHECK(result.verdicts[2] >= 240);
+    CHECK(result.verdicts[1] == 0);
 }
 
 TEST_CASE("a few orders, or more clicks alone, produce no winner", "[results]")

@@ -7,15 +7,15 @@ namespace coursegate::rewards::tests {
 
 TEST_CASE_METHOD(school, "achievements follow passed lessons, or watched ones without Stepik", "[library]")
 {
-    const auto achievements = [&](const student& who) {
+    const auto achievements = [&](const student& learner) {
         return query_value(
             "select coalesce(string_agg(concat_ws(' ', kind, title, to_char(since, 'Mon')), ', '"
             " order by kind, title), '') from accounts.v_library_items where user_id = " +
-            sql_quoted(who.user_id));
+            sql_quoted(learner.user_id));
     };
-    const auto watch = [&](const student& who, const std::string& videos) {
+    const auto watch = [&](const student& learner, const std::string& videos) {
         sql("insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) select " +
-            sql_quoted(who.user_id) +
+            sql_quoted(learner.user_id) +
             ", 5, lesson_id, part, '2026-06-15' from catalog.lesson_media where boom_media ~ '" + videos +
             "'");
     };

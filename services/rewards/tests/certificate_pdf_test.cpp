@@ -44,13 +44,13 @@ std::string repeated_text(const std::string& text, int times)
 struct pdf_fixture
 {
     texts::catalogue translations;
-    certificate_document p{"4kX9vQ2mTz7N", 1, "ru", "Школа Python", "Анна Петрова", "за прохождение курса",
-        "Python с нуля", {{5, "Python", 49}}, passed_exam{"Итоговый", 92, 70},
+    certificate_document document{"4kX9vQ2mTz7N", 1, "ru", "Школа Python", "Анна Петрова",
+        "за прохождение курса", "Python с нуля", {{5, "Python", 49}}, passed_exam{"Итоговый", 92, 70},
         *base::parse_iso8601("2026-12-01T09:30:00Z"), "Клара Орлова", "Преподаватель"};
 
     std::string render_pdf(std::string_view png = {}) const
     {
-        return render_certificate_pdf(translations, p, "https://school.example", png);
+        return render_certificate_pdf(translations, document, "https://school.example", png);
     }
 };
 
@@ -82,14 +82,15 @@ TEST_CASE_METHOD(pdf_fixture, "long and hostile texts stay whole, and on the one
         {repeated_text("Ш", 100), repeated_text("Абу-Бакр ", 11), repeated_text("李娜", 50),
             std::string("Nguyễn Σοφία გიორგი"), std::string("<b>&amp;</b>(\\)%PDF%n")})
     {
-        p.name = name;
-        p.title = repeated_text("Жизнь ", 33);
+        document.name = name;
+        document.title = repeated_text("Жизнь ", 33);
         const auto content = strip_whitespace(run_shell_command_on_bytes(
             render_pdf(), R"(pdfinfo "$0" | grep Pages && pdftotext -raw "$0" -)"));
         CHECK_THAT(content, Catch::Contains("Pages:1") && Catch::Contains(strip_whitespace(name)) &&
-                                Catch::Contains(strip_whitespace(p.title)));
+                                Catch::Contains(strip_whitespace(document.title)));
     }
-    for (auto* text : {&p.name, &p.title, &p.text, &p.school, &p.signer, &p.signer_role})
+    for (auto* text : {&document.name, &document.title, &document.text, &document.school, &document.signer,
+             &document.signer_role})
         *text = repeated_text("W\xff\xcc\x81\n", 2000);
     // Below the statement and left of the signer are the date and the URL, and nothing else.
     const auto foot = run_shell_command_on_bytes(

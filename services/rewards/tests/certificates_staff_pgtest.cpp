@@ -21,22 +21,22 @@ struct certificate_admin_fixture : school
     const std::string api = "/v1/certificate-templates/" + id;
     const testkit::openapi api_spec{"services/rewards/openapi.yaml"};
 
-    page_response submit_template_form(const site::visitor& who, std::map<std::string, std::string> entered)
+    page_response submit_template_form(const site::visitor& viewer, std::map<std::string, std::string> fields)
     {
-        entered.insert({{"title", ""}, {"text", ""}, {"language", "en"}, {"signer", "Clara"},
+        fields.insert({{"title", ""}, {"text", ""}, {"language", "en"}, {"signer", "Clara"},
             {"signer_role", ""}, {"courses-5", "on"}});
-        std::erase_if(entered, [](const auto& field) { return field.second == "unticked"; });
-        return gateway.post(who, page, testkit::fake_gateway::fields(entered.begin(), entered.end()));
+        std::erase_if(fields, [](const auto& field) { return field.second == "unticked"; });
+        return gateway.post(viewer, page, testkit::fake_gateway::fields(fields.begin(), fields.end()));
     }
     // Checks the status, and validates the response against the OpenAPI description.
-    nlohmann::json call_api(const site::visitor& who, const std::string& method, const std::string& target,
+    nlohmann::json call_api(const site::visitor& viewer, const std::string& method, const std::string& target,
         int status, const std::string& body = "")
     {
-        const auto got = gateway.call(who, method, target, body);
-        INFO(method << " " << target << ": " << got.text);
-        CHECK(got.status == status);
-        auto out = got.text.empty() ? nlohmann::json() : nlohmann::json::parse(got.text);
-        CHECK(api_spec.validate_response(method, target, got.status, out) == "");
+        const auto response = gateway.call(viewer, method, target, body);
+        INFO(method << " " << target << ": " << response.text);
+        CHECK(response.status == status);
+        auto out = response.text.empty() ? nlohmann::json() : nlohmann::json::parse(response.text);
+        CHECK(api_spec.validate_response(method, target, response.status, out) == "");
         return out;
     }
     std::int64_t count_issued()
@@ -54,149 +54,152 @@ TEST_CASE(
     "a certificate template previews how many certificates it issues, and never issues more than previewed",
     "[templates]")
 {
-    certificate_admin_fixture s;
-    s.clara.authors_of = {5, 6};
-    s.finish_course(s.add_student("Anna", "Petrova"));
-    s.finish_course(s.add_student("", ""));
-    s.add_student("Maximiliane", "Hohenzollern-Sigmaringen");
-    const auto fresh = s.gateway.get(s.clara, "/admin/rewards/new-template").text;
+    certificate_admin_fixture school;
+    school.clara.authors_of = {5, 6};
+    school.finish_course(school.add_student("Anna", "Petrova"));
+    school.finish_course(school.add_student("", ""));
+    school.add_student("Maximiliane", "Hohenzollern-Sigmaringen");
+    const auto fresh = school.gateway.get(school.clara, "/admin/rewards/new-template").text;
     CHECK_THAT(fresh, Contains("Enabling it issues 1 certificate now.") && Contains("no name provided: 1") &&
                           Contains("Maximiliane Hohenzollern-Sigmaringen") &&
                           Contains("has successfully completed"));
 
-    s.finish_course(s.add_student("Boris", "Late")); // while the author looks at the page
-    CHECK_THAT(s.submit_template_form(s.clara, {{"what", "on"}, {"counted", "1"}}).text,
+    school.finish_course(school.add_student("Boris", "Late")); // while the author looks at the page
+    CHECK_THAT(school.submit_template_form(school.clara, {{"intent", "on"}, {"counted", "1"}}).text,
         Contains("Not saved: more students") && Contains("issues 2 certificates now"));
-    CHECK_THAT(s.submit_template_form(s.clara, {{"what", "preview"}, {"language", "ru"}}).text,
+    CHECK_THAT(school.submit_template_form(school.clara, {{"intent", "preview"}, {"language", "ru"}}).text,
         Contains("за окончание курса"));
-    CHECK(s.submit_template_form(s.clara, {{"title", std::string(201, 'x')}}).status == 422);
-    CHECK(s.submit_template_form(s.clara, {{"courses-5", "unticked"}}).status == 422);
-    CHECK(s.query_number("select count(*) from rewards.certificate_templates") == 0);
+    CHECK(school.submit_template_form(school.clara, {{"title", std::string(201, 'x')}}).status == 422);
+    CHECK(school.submit_template_form(school.clara, {{"courses-5", "unticked"}}).status == 422);
+    CHECK(school.query_number("select count(*) from rewards.certificate_templates") == 0);
 
     // Nobody has finished both courses. Dropping one is a change that gives certificates.
-    CHECK(s.submit_template_form(s.clara, {{"what", "on"}, {"courses-6", "on"}}).status == 303);
-    CHECK(s.count_issued() == 0);
-    CHECK_THAT(
-        s.submit_template_form(s.clara, {}).text, Contains("Saving this change issues 2 certificates now."));
-    CHECK(s.count_issued() == 0);
-    CHECK(s.submit_template_form(s.clara, {{"counted", "2"}, {"tells", "on"}}).status == 303);
-    CHECK(s.count_issued() == 2);
-    CHECK(s.query_number("select count(*) from rewards.outbox where type like '%notification_requested%'") >=
-          2);
-    CHECK(s.query_number("select count(*) from rewards.v_today where kind = 'certificate_issued'") == 2);
-    const auto audited = s.count_events("audit_entry_created");
-    CHECK(s.submit_template_form(s.clara, {{"what", "on"}}).status == 303);
-    CHECK(s.count_events("audit_entry_created") == audited);
+    CHECK(school.submit_template_form(school.clara, {{"intent", "on"}, {"courses-6", "on"}}).status == 303);
+    CHECK(school.count_issued() == 0);
+    CHECK_THAT(school.submit_template_form(school.clara, {}).text,
+        Contains("Saving this change issues 2 certificates now."));
+    CHECK(school.count_issued() == 0);
+    CHECK(school.submit_template_form(school.clara, {{"counted", "2"}, {"notifies", "on"}}).status == 303);
+    CHECK(school.count_issued() == 2);
+    CHECK(school.query_number(
+              "select count(*) from rewards.outbox where type like '%notification_requested%'") >= 2);
+    CHECK(school.query_number("select count(*) from rewards.v_today where kind = 'certificate_issued'") == 2);
+    const auto audited = school.count_events("audit_entry_created");
+    CHECK(school.submit_template_form(school.clara, {{"intent", "on"}}).status == 303);
+    CHECK(school.count_events("audit_entry_created") == audited);
 
     const images::bitmap dot{1, 1, {0, 0, 0, 255}};
     const auto png = base::to_base64(images::encode_png(dot, images::poster_limits));
-    s.call_api(s.clara, "PUT", s.api + "/signature", 204, R"({"picture": ")" + png + "\"}");
-    CHECK(s.call_api(s.clara, "PUT", s.api + "/signature", 400, R"({"picture": "AAAA"})")["field"] ==
-          "picture");
-    CHECK(s.call_api(s.clara, "GET", s.api, 200)["has_signature"] == true);
-    CHECK(s.gateway.get(s.clara, s.page + "/sample.pdf").text.starts_with("%PDF"));
-    CHECK(s.gateway.get(s.anonymous_visitor(), "/certificates/signatures/%FF").status < 500);
-    s.call_api(s.clara, "PUT", s.api + "/signature", 204, R"({"picture": ""})");
-    CHECK(s.query_number("select count(*) from rewards.signature_pictures") == 0);
+    school.call_api(school.clara, "PUT", school.api + "/signature", 204, R"({"picture": ")" + png + "\"}");
+    CHECK(school.call_api(school.clara, "PUT", school.api + "/signature", 400,
+              R"({"picture": "AAAA"})")["field"] == "picture");
+    CHECK(school.call_api(school.clara, "GET", school.api, 200)["has_signature"] == true);
+    CHECK(school.gateway.get(school.clara, school.page + "/sample.pdf").text.starts_with("%PDF"));
+    CHECK(school.gateway.get(school.anonymous_visitor(), "/certificates/signatures/%FF").status < 500);
+    school.call_api(school.clara, "PUT", school.api + "/signature", 204, R"({"picture": ""})");
+    CHECK(school.query_number("select count(*) from rewards.signature_pictures") == 0);
 
-    CHECK(s.gateway.post(s.clara, s.page + "/off", {}).status == 303);
-    s.call_api(s.clara, "DELETE", s.api, 409);
-    s.sql("update learning.stepik_lessons set gradable_steps = 0 where course_id = 6");
-    CHECK_THAT(s.gateway.get(s.clara, "/admin/rewards/new-template").text,
+    CHECK(school.gateway.post(school.clara, school.page + "/off", {}).status == 303);
+    school.call_api(school.clara, "DELETE", school.api, 409);
+    school.sql("update learning.stepik_lessons set gradable_steps = 0 where course_id = 6");
+    CHECK_THAT(school.gateway.get(school.clara, "/admin/rewards/new-template").text,
         Contains("“Course 6” cannot be completed"));
 
     const auto other = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
-    CHECK(s.call_api(s.clara, "PUT", other, 200,
+    CHECK(school.call_api(school.clara, "PUT", other, 200,
               R"({"courses": [5], "is_enabled": true, "dry_run": true})")["forecast"]["eligible_now"] == 2);
-    s.call_api(s.clara, "GET", other, 404);
-    s.call_api(s.clara, "PUT", other, 200, R"({"courses": [5]})");
-    s.call_api(s.clara, "DELETE", other, 204);
-    CHECK(s.call_api(s.clara, "GET", "/v1/certificate-templates", 200)["templates"].size() == 1);
+    school.call_api(school.clara, "GET", other, 404);
+    school.call_api(school.clara, "PUT", other, 200, R"({"courses": [5]})");
+    school.call_api(school.clara, "DELETE", other, 204);
+    CHECK(school.call_api(school.clara, "GET", "/v1/certificate-templates", 200)["templates"].size() == 1);
     for (int n = 1; n < 20; ++n)
-        s.add_template("is_enabled = false");
-    CHECK(s.call_api(s.clara, "PUT", other, 409, R"({"courses": [5]})")["error"] == "limit_reached");
+        school.add_template("is_enabled = false");
+    CHECK(
+        school.call_api(school.clara, "PUT", other, 409, R"({"courses": [5]})")["error"] == "limit_reached");
 }
 
 TEST_CASE("the staff find, correct and revoke the certificates of their own courses only", "[templates]")
 {
-    certificate_admin_fixture s;
-    s.call_api(s.clara, "PUT", s.api, 200, R"({"courses": [5], "is_enabled": true})");
-    const auto anna = s.add_student("Anna", "Geheim");
-    s.finish_course(anna);
-    s.finish_course(s.add_student("Old", "Timer"), 5, "now() - interval '8 days'");
-    s.finish_course(s.add_student("", ""), 5, "now() - interval '2 days'");
-    const auto held = base::to_string(s.certificate_of(anna).certificate_id);
-    const auto page = "/admin/rewards/certificates/" + held;
-    const auto api = "/v1/certificates/" + held;
+    certificate_admin_fixture school;
+    school.call_api(school.clara, "PUT", school.api, 200, R"({"courses": [5], "is_enabled": true})");
+    const auto anna = school.add_student("Anna", "Geheim");
+    school.finish_course(anna);
+    school.finish_course(school.add_student("Old", "Timer"), 5, "now() - interval '8 days'");
+    school.finish_course(school.add_student("", ""), 5, "now() - interval '2 days'");
+    const auto certificate_id = base::to_string(school.certificate_of(anna).certificate_id);
+    const auto page = "/admin/rewards/certificates/" + certificate_id;
+    const auto api = "/v1/certificates/" + certificate_id;
     const auto list = [&](const std::string& query) {
-        return s.gateway.get(s.clara, "/admin/rewards" + query).text;
+        return school.gateway.get(school.clara, "/admin/rewards" + query).text;
     };
     CHECK_THAT(list("?show=week"), Contains("Anna Geheim") && !Contains("Old Timer"));
     CHECK_THAT(list("?show=earned"), Contains("Pending: student name") && !Contains("Anna Geheim"));
-    CHECK_THAT(s.gateway.get(s.clara, "/v1/certificates?q=timer").text,
+    CHECK_THAT(school.gateway.get(school.clara, "/v1/certificates?q=timer").text,
         Contains("Old Timer") && !Contains("Anna Geheim"));
     CHECK_THAT(list(""), Contains(page));
     CHECK_THAT(list("/csv"), Contains("Anna Geheim," + anna.email + ",Course 5,issued"));
-    CHECK(s.query_number(
+    CHECK(school.query_number(
               "select count(*) from rewards.outbox o where o::text like '%certificate.download%'") == 1);
-    CHECK(
-        s.query_number("select count(*) from rewards.v_today where kind = 'certificate_without_name'") == 1);
-    const auto first = s.call_api(s.clara, "GET", "/v1/certificates?limit=2", 200);
+    CHECK(school.query_number(
+              "select count(*) from rewards.v_today where kind = 'certificate_without_name'") == 1);
+    const auto first = school.call_api(school.clara, "GET", "/v1/certificates?limit=2", 200);
     const auto cursor = base::percent_encode(first["next_cursor"].get<std::string>());
-    CHECK(s.call_api(s.clara, "GET", "/v1/certificates?cursor=" + cursor, 200)["certificates"][0]["name"] ==
-          "Old Timer");
-    s.call_api(s.clara, "GET", "/v1/certificates?cursor=x", 400);
+    CHECK(school.call_api(school.clara, "GET", "/v1/certificates?cursor=" + cursor,
+              200)["certificates"][0]["name"] == "Old Timer");
+    school.call_api(school.clara, "GET", "/v1/certificates?cursor=x", 400);
 
     // The author of course 6 is in Clara's team, and may edit her course, but not see her students.
-    auto rival = testkit::team_member(s, 5, {"course", "exports"});
+    auto rival = testkit::team_member(school, 5, {"course", "exports"});
     rival.roles = {"author"};
     rival.authors_of = {6};
-    s.sql("delete from learning.enrollments where course_id = 6");
-    CHECK_THAT(s.gateway.get(rival, "/admin/rewards/csv").text, Catch::StartsWith("\xef\xbb\xbfName,Email,"));
-    for (const auto& path : {std::string("/admin/rewards"), std::string("/admin/rewards/csv"), page, s.page,
-             std::string("/v1/certificates"), api})
-        CHECK_THAT(s.gateway.get(rival, path).text, !Contains("Geheim"));
-    s.call_api(rival, "POST", api + "/revoke", 404, R"({"reason": "x"})");
-    s.call_api(rival, "PUT", s.api, 409, R"({"courses": [6]})");
-    s.call_api(rival, "PUT", s.api, 409, R"({"courses": [5, 6]})");
+    school.sql("delete from learning.enrollments where course_id = 6");
+    CHECK_THAT(
+        school.gateway.get(rival, "/admin/rewards/csv").text, Catch::StartsWith("\xef\xbb\xbfName,Email,"));
+    for (const auto& path : {std::string("/admin/rewards"), std::string("/admin/rewards/csv"), page,
+             school.page, std::string("/v1/certificates"), api})
+        CHECK_THAT(school.gateway.get(rival, path).text, !Contains("Geheim"));
+    school.call_api(rival, "POST", api + "/revoke", 404, R"({"reason": "x"})");
+    school.call_api(rival, "PUT", school.api, 409, R"({"courses": [6]})");
+    school.call_api(rival, "PUT", school.api, 409, R"({"courses": [5, 6]})");
     // A price needs the `sales` permission. A certificate that is sold without a product is an error on its page.
     const std::string sold = R"({"courses": [5], "is_sold": true})";
-    s.call_api(rival, "PUT", s.api, 400, sold);
-    s.call_api(s.clara, "PUT", s.api, 200, sold);
-    const auto for_member = s.gateway.get(rival, s.page).text;
+    school.call_api(rival, "PUT", school.api, 400, sold);
+    school.call_api(school.clara, "PUT", school.api, 200, sold);
+    const auto for_member = school.gateway.get(rival, school.page).text;
     CHECK_THAT(
         for_member, Contains("not available for purchase") && Contains(R"(name="is_sold" value="on")"));
     CHECK_THAT(for_member, !Contains("/admin/sales"));
-    s.call_api(rival, "PUT", s.api, 400, R"({"courses": [5], "is_sold": false})");
-    s.call_api(s.clara, "PUT", s.api, 200, R"({"courses": [5], "is_sold": false})");
+    school.call_api(rival, "PUT", school.api, 400, R"({"courses": [5], "is_sold": false})");
+    school.call_api(school.clara, "PUT", school.api, 200, R"({"courses": [5], "is_sold": false})");
     rival.teams.clear();
-    s.call_api(rival, "PUT", s.api, 404, R"({"courses": [6]})");
+    school.call_api(rival, "PUT", school.api, 404, R"({"courses": [6]})");
     const auto own = "/v1/certificate-templates/" + base::to_string(base::new_uuid());
-    s.call_api(rival, "PUT", own, 404, R"({"courses": [5, 6], "dry_run": true})");
-    s.sql(
+    school.call_api(rival, "PUT", own, 404, R"({"courses": [5, 6], "dry_run": true})");
+    school.sql(
         "insert into rewards.exams (exam_id, course_id, title, questions_per_attempt, minutes, pass_percent, attempt_count, retake_wait_minutes)"
         " values ('" +
-        s.id + "', 5, 'Final', 1, 1, 1, 1, 0)");
-    CHECK(s.call_api(rival, "PUT", own, 400, R"({"courses": [6], "exam_id": ")" + s.id + "\"}")["field"] ==
-          "exam_id");
+        school.id + "', 5, 'Final', 1, 1, 1, 1, 0)");
+    CHECK(school.call_api(rival, "PUT", own, 400,
+              R"({"courses": [6], "exam_id": ")" + school.id + "\"}")["field"] == "exam_id");
     // A template with the id of Clara's exam would let the rival sell its attempts.
-    s.sql("update rewards.exams set exam_id = gen_random_uuid()");
-    s.call_api(rival, "PUT",
-        "/v1/certificate-templates/" + s.query_value("select exam_id from rewards.exams"), 409,
+    school.sql("update rewards.exams set exam_id = gen_random_uuid()");
+    school.call_api(rival, "PUT",
+        "/v1/certificate-templates/" + school.query_value("select exam_id from rewards.exams"), 409,
         R"({"courses": [6], "is_sold": true})");
     auto support = school::anonymous_visitor();
     support.user_id = base::new_uuid();
     support.roles = {"support"};
-    CHECK_THAT(s.gateway.get(support, page).text, Contains("Anna Geheim") && !Contains("<form"));
-    s.call_api(support, "PUT", api + "/name", 403, R"({"name": "Eve"})");
+    CHECK_THAT(school.gateway.get(support, page).text, Contains("Anna Geheim") && !Contains("<form"));
+    school.call_api(support, "PUT", api + "/name", 403, R"({"name": "Eve"})");
 
-    CHECK(s.gateway.post(s.clara, page + "/name", {{"name", "<b>"}}).status == 422);
+    CHECK(school.gateway.post(school.clara, page + "/name", {{"name", "<b>"}}).status == 422);
     for (int again = 0; again < 2; ++again)
-        CHECK(s.call_api(s.clara, "PUT", api + "/name", 200, R"({"name": "Anna Offen"})")["version"] == 2);
-    CHECK(s.gateway.post(s.clara, page + "/revoke", {{"reason", "Copied"}}).status == 303);
-    CHECK_THAT(s.gateway.get(s.clara, page).text, Contains("Copied") && Contains("/restore"));
+        CHECK(school.call_api(
+                  school.clara, "PUT", api + "/name", 200, R"({"name": "Anna Offen"})")["version"] == 2);
+    CHECK(school.gateway.post(school.clara, page + "/revoke", {{"reason", "Copied"}}).status == 303);
+    CHECK_THAT(school.gateway.get(school.clara, page).text, Contains("Copied") && Contains("/restore"));
     CHECK_THAT(list("?show=revoked"), Contains("Anna Offen"));
-    CHECK(s.call_api(s.clara, "POST", api + "/restore", 200)["state"] == "issued");
+    CHECK(school.call_api(school.clara, "POST", api + "/restore", 200)["state"] == "issued");
 }
 
 } // namespace coursegate::rewards::tests

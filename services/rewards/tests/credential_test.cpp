@@ -37,14 +37,14 @@ constexpr const char* signature_of_vector =
 TEST_CASE("a credential is signed to the byte as in the test vector")
 {
     const std::string site = "https://school.example", all = site + "/certificates/";
-    const credential c{all + "4kX9vQ2mTz7N", {all + "issuers/247644", "Школа Python", site},
+    const credential sample{all + "4kX9vQ2mTz7N", {all + "issuers/247644", "Школа Python", site},
         base::parse_iso8601("2026-12-01T09:30:00.999Z").value(), all + "revocations",
         all + "4kX9vQ2mTz7N#holder", "Анна Петрова",
         {all + "courses/247644", "Python с нуля", "49 уроков с задачами.", "Решены все задачи 49 уроков."}};
     const auto key = rsa_key::from_private_pem(rsa_key::generate().private_pem());
-    const auto ours = key.sign(all + "keys/1", jwt_payload(c));
-    CHECK(key.verify(ours));
-    const auto jws = ours.substr(0, ours.rfind('.') + 1) + signature_of_vector;
+    const auto own_jws = key.sign(all + "keys/1", jwt_payload(sample));
+    CHECK(key.verify(own_jws));
+    const auto jws = own_jws.substr(0, own_jws.rfind('.') + 1) + signature_of_vector;
     CHECK(jws.size() == 2202);
     CHECK(base::to_hex(base::sha256(jws)) ==
           "bef94977a31e33052b72ab8b5c6057b94222963e18ece3ea6220a52248669a2c");
@@ -52,9 +52,9 @@ TEST_CASE("a credential is signed to the byte as in the test vector")
     const auto checker = rsa_key::from_public_pem(key_of_rfc_7515);
     CHECK(checker.verify(jws));
     int accepted = 0;
-    for (std::size_t at = 0; at < jws.size(); ++at) {
+    for (std::size_t offset = 0; offset < jws.size(); ++offset) {
         auto edited = jws;
-        ++edited[at]; // in the last character this changes only bits that base64 ignores
+        ++edited[offset]; // in the last character this changes only bits that base64 ignores
         accepted += checker.verify(edited) ? 1 : 0;
     }
     CHECK(accepted == 0);

@@ -75,7 +75,7 @@ public:
     static site::actor staff_actor()
     {
         site::actor out;
-        out.who = "user/clara";
+        out.principal = "user/clara";
         return out;
     }
     // An account that is enrolled in both courses.
@@ -96,21 +96,22 @@ public:
         return out;
     }
     // Records the pass as stepik-sync would, and handles its event. `at` is SQL.
-    void pass_lesson(const student& who, std::int64_t lesson_id, const std::string& at = "now()")
+    void pass_lesson(const student& learner, std::int64_t lesson_id, const std::string& at = "now()")
     {
         sql("insert into learning.lesson_progress (course_id, stepik_user_id, lesson_id, passed, steps_passed,"
             " steps_total, missing_steps, latest_passed_at, seen_at, backfill) values (" +
-            std::to_string(lesson_id / 10) + ", " + std::to_string(who.stepik_user_id) + ", " +
+            std::to_string(lesson_id / 10) + ", " + std::to_string(learner.stepik_user_id) + ", " +
             std::to_string(lesson_id) + ", true, 1, 1, '{}', " + at + ", " + at +
             ", false) on conflict do nothing");
-        transact(
-            [&](db::transaction& tx) { enqueue_lesson_pass(tx, lesson_id / 10, who.stepik_user_id, false); });
+        transact([&](db::transaction& tx) {
+            enqueue_lesson_pass(tx, lesson_id / 10, learner.stepik_user_id, false);
+        });
     }
     // Passes all graded lessons, and lets the worker run.
-    void finish_course(const student& who, std::int64_t course_id = 5, const std::string& at = "now()")
+    void finish_course(const student& learner, std::int64_t course_id = 5, const std::string& at = "now()")
     {
         for (int lesson = 1; lesson <= 3; ++lesson)
-            pass_lesson(who, course_id * 10 + lesson, at);
+            pass_lesson(learner, course_id * 10 + lesson, at);
         run_issuance_worker();
     }
     // A template that has been enabled for a day. `changes` is SQL: "is_sold = true, courses = '{5,6}'".
@@ -128,23 +129,23 @@ public:
         return id;
     }
     // A paid order, and its event. Returns the order's id.
-    base::uuid add_paid_order(const student& to, const base::uuid& item_id)
+    base::uuid add_paid_order(const student& buyer, const base::uuid& item_id)
     {
         const auto id = base::new_uuid();
         sql("insert into billing.test_goods (order_id, user_id, item_id, course_id, since) values (" +
-            sql_quoted(id) + ", " + sql_quoted(to.user_id) + ", " + sql_quoted(item_id) + ", 5, now())");
-        reconcile_student(to);
+            sql_quoted(id) + ", " + sql_quoted(buyer.user_id) + ", " + sql_quoted(item_id) + ", 5, now())");
+        reconcile_student(buyer);
         return id;
     }
-    void refund_order(const student& to, const base::uuid& order_id)
+    void refund_order(const student& buyer, const base::uuid& order_id)
     {
         sql("delete from billing.test_goods where order_id = " + sql_quoted(order_id));
-        reconcile_student(to);
+        reconcile_student(buyer);
     }
     // An event names the person, and the worker runs.
-    void reconcile_student(const student& who)
+    void reconcile_student(const student& learner)
     {
-        transact([&](db::transaction& tx) { enqueue_user_for_issuance(tx, who.user_id); });
+        transact([&](db::transaction& tx) { enqueue_user_for_issuance(tx, learner.user_id); });
         run_issuance_worker();
     }
     // The worker runs until nothing is due.
@@ -157,9 +158,11 @@ public:
         }
     }
     // The person's newest certificate, which must exist.
-    certificate certificate_of(const student& who)
+    certificate certificate_of(const student& learner)
     {
-        return transact([&](db::transaction& tx) { return list_user_certificates(tx, who.user_id); }).at(0);
+        return transact([&](db::transaction& tx) {
+            return list_user_certificates(tx, learner.user_id);
+        }).at(0);
     }
 
     // How many events wait in the outbox: "notification_requested".

@@ -45,16 +45,16 @@ struct gift_fixture : tests::school
         sql("update telegram.gift_lists set read_at = now(), gifts = '" + all.dump() + "'");
         run_gift_worker();
     }
-    tests::student add_graduate(bool has_met = true, const std::string& at = "now()")
+    tests::student add_graduate(bool has_started_bot = true, const std::string& at = "now()")
     {
-        const auto who = add_student();
-        const auto id = std::to_string(who.stepik_user_id);
-        if (has_met)
+        const auto learner = add_student();
+        const auto id = std::to_string(learner.stepik_user_id);
+        if (has_started_bot)
             sql("update accounts.users set telegram_id = " + id +
                 ", telegram_verified_at = now() where stepik_user_id = " + id +
                 "; insert into telegram.chats (bot, chat_id) values ('own', " + id + ")");
-        finish_course(who, 5, at);
-        return who;
+        finish_course(learner, 5, at);
+        return learner;
     }
     // Every purchase that is asked gets this outcome.
     void set_pending_purchase_outcomes(const std::string& state, const std::string& code = "")
@@ -64,99 +64,101 @@ struct gift_fixture : tests::school
             state + "', '" + code + "' from rewards.gift_purchases where state = 'requested'");
         run_gift_worker();
     }
-    std::int64_t count_rows(const std::string& what)
+    std::int64_t count_rows(const std::string& from_clause)
     {
-        return query_number("select count(*) from rewards." + what);
+        return query_number("select count(*) from rewards." + from_clause);
     }
     std::int64_t count_notifications(const std::string& text)
     {
         return count_rows("outbox where body like '%" + text + "%'");
     }
     std::string gifts_page_html() { return gateway.get(clara, "/admin/gifts").text; }
-    std::string checkbox_name(const tests::student& who)
+    std::string checkbox_name(const tests::student& learner)
     {
-        return "for-" + base::to_string(certificate_of(who).certificate_id) + "_1_15";
+        return "for-" + base::to_string(certificate_of(learner).certificate_id) + "_1_15";
     }
 };
 
 TEST_CASE("a manual gift is sent once per student, at the displayed price, from the author's own Stars")
 {
-    gift_fixture s;
-    const auto anna = s.add_graduate(), boris = s.add_graduate(), vera = s.add_graduate();
-    s.add_graduate(false);
-    s.add_graduate(true, "now() - interval '31 days'");
-    s.sql("insert into accounts.course_closures values (" + s.sql_quoted(s.add_graduate().user_id) + ", 5)");
-    const auto veteran = s.add_graduate(); // found by the course's first sweep
-    s.sql("update learning.lesson_progress set backfill = true where stepik_user_id = " +
-          std::to_string(veteran.stepik_user_id) +
-          "; update rewards.certificates set is_past_graduate = true");
-    s.run_gift_worker();
-    CHECK(s.query_number(
+    gift_fixture school;
+    const auto anna = school.add_graduate(), boris = school.add_graduate(), vera = school.add_graduate();
+    school.add_graduate(false);
+    school.add_graduate(true, "now() - interval '31 days'");
+    school.sql("insert into accounts.course_closures values (" +
+               school.sql_quoted(school.add_graduate().user_id) + ", 5)");
+    const auto veteran = school.add_graduate(); // found by the course's first sweep
+    school.sql("update learning.lesson_progress set backfill = true where stepik_user_id = " +
+               std::to_string(veteran.stepik_user_id) +
+               "; update rewards.certificates set is_past_graduate = true");
+    school.run_gift_worker();
+    CHECK(school.query_number(
               "select sum(amount) from rewards.v_today where kind = 'gift_finishers' and courses = '{5}'") ==
           45);
-    CHECK_THAT(s.gifts_page_html(), Contains("3 students completed a course") &&
-                                        Contains("has not started the bot") && !Contains("all_bot"));
+    CHECK_THAT(school.gifts_page_html(), Contains("3 students completed a course") &&
+                                             Contains("has not started the bot") && !Contains("all_bot"));
 
     const testkit::fake_gateway::fields form{
-        {"bot", "own"}, {s.checkbox_name(anna), "on"}, {s.checkbox_name(boris), "on"}};
-    auto rival = s.clara;
+        {"bot", "own"}, {school.checkbox_name(anna), "on"}, {school.checkbox_name(boris), "on"}};
+    auto rival = school.clara;
     rival.authors_of = {6};
-    CHECK(s.gateway.post(rival, "/admin/gifts", form).status == 404);
-    CHECK(s.gateway.get(s.clara, "/admin/gifts?bot=all").status == 404);
+    CHECK(school.gateway.post(rival, "/admin/gifts", form).status == 404);
+    CHECK(school.gateway.get(school.clara, "/admin/gifts?bot=all").status == 404);
+    CHECK_THAT(school.gateway.get(rival, "/admin/gifts").text,
+        Contains("only an admin can spend") && !Contains("100"));
+    school.set_catalog({{"1", 25}});
+    CHECK_THAT(school.gateway.post(school.clara, "/admin/gifts", form).text,
+        Contains("now costs 25 ⭐ instead of 15 ⭐"));
+    school.set_catalog({{"1", 15}, {"2", 50}});
+    school.sql("update telegram.gift_lists set balance = 29");
     CHECK_THAT(
-        s.gateway.get(rival, "/admin/gifts").text, Contains("only an admin can spend") && !Contains("100"));
-    s.set_catalog({{"1", 25}});
-    CHECK_THAT(
-        s.gateway.post(s.clara, "/admin/gifts", form).text, Contains("now costs 25 ⭐ instead of 15 ⭐"));
-    s.set_catalog({{"1", 15}, {"2", 50}});
-    s.sql("update telegram.gift_lists set balance = 29");
-    CHECK_THAT(s.gateway.post(s.clara, "/admin/gifts", form).text, Contains("the bot has 14 ⭐ left"));
-    CHECK(s.count_rows("gift_purchases") == 0);
-    s.sql("update telegram.gift_lists set balance = 44");
+        school.gateway.post(school.clara, "/admin/gifts", form).text, Contains("the bot has 14 ⭐ left"));
+    CHECK(school.count_rows("gift_purchases") == 0);
+    school.sql("update telegram.gift_lists set balance = 44");
     for (int press = 0; press < 2; ++press)
-        CHECK(s.gateway.post(s.clara, "/admin/gifts", form).status == 303);
-    CHECK(s.count_events("gift_requested") == 2);
+        CHECK(school.gateway.post(school.clara, "/admin/gifts", form).status == 303);
+    CHECK(school.count_events("gift_requested") == 2);
 
     // Unknown counts as spent, and the page and the API say so in the same words.
-    s.set_pending_purchase_outcomes("unknown", "unknown");
-    const auto why =
-        nlohmann::json::parse(s.gateway.get(s.clara, "/v1/gifts/plan").text)["decisions"][0]["skip_reason"];
-    CHECK(why["code"] == "not_enough_stars");
-    CHECK(why["allowed"] == 14);
-    CHECK_THAT(s.gifts_page_html(), Contains(why["message"].get<std::string>()));
-    s.sql("update telegram.gift_calls set state = 'done'; update telegram.gift_lists set balance = 100");
-    s.run_gift_worker();
+    school.set_pending_purchase_outcomes("unknown", "unknown");
+    const auto skip_reason = nlohmann::json::parse(
+        school.gateway.get(school.clara, "/v1/gifts/plan").text)["decisions"][0]["skip_reason"];
+    CHECK(skip_reason["code"] == "not_enough_stars");
+    CHECK(skip_reason["allowed"] == 14);
+    CHECK_THAT(school.gifts_page_html(), Contains(skip_reason["message"].get<std::string>()));
+    school.sql("update telegram.gift_calls set state = 'done'; update telegram.gift_lists set balance = 100");
+    school.run_gift_worker();
 
-    s.sql(
+    school.sql(
         "update rewards.certificate_templates set courses = '{6}'; update telegram.bots set courses = '{5,6}' where name = 'own'");
-    s.run_gift_worker();
-    CHECK(s.count_rows("v_today where kind = 'gift_finishers'") ==
+    school.run_gift_worker();
+    CHECK(school.count_rows("v_today where kind = 'gift_finishers'") ==
           1); // only Vera, also after the template has moved
-    s.sql(
+    school.sql(
         "update rewards.certificate_templates set courses = '{5}'; update telegram.bots set courses = '{5}' where name = 'own'");
 
     // A second template, a merged account, and leaving and coming back give nothing more.
-    const auto second_template = s.add_template();
-    s.reconcile_student(anna);
-    s.transact([&](db::transaction& tx) { rewards::merge_accounts(tx, boris.user_id, vera.user_id); });
-    s.transact([&](db::transaction& tx) { rewards::delete_account_data(tx, anna.user_id); });
-    CHECK(s.count_rows("v_personal_data where user_id = " + s.sql_quoted(anna.user_id)) == 0);
-    s.reconcile_student(anna);
-    CHECK(s.certificate_of(anna).code != "");
-    CHECK_THAT(s.gifts_page_html(), !Contains("name=\"for-") && Contains("Gift sent"));
+    const auto second_template = school.add_template();
+    school.reconcile_student(anna);
+    school.transact([&](db::transaction& tx) { rewards::merge_accounts(tx, boris.user_id, vera.user_id); });
+    school.transact([&](db::transaction& tx) { rewards::delete_account_data(tx, anna.user_id); });
+    CHECK(school.count_rows("v_personal_data where user_id = " + school.sql_quoted(anna.user_id)) == 0);
+    school.reconcile_student(anna);
+    CHECK(school.certificate_of(anna).code != "");
+    CHECK_THAT(school.gifts_page_html(), !Contains("name=\"for-") && Contains("Gift sent"));
 
     // Two instances give to different students at once, and the balance has room for one.
-    s.sql(
+    school.sql(
         "update telegram.gift_lists set balance = 15; update rewards.certificate_templates set is_enabled = false where template_id = " +
-        s.sql_quoted(second_template));
+        school.sql_quoted(second_template));
     std::atomic<int> inside = 0, refusals = 0;
     const auto press = [&](const base::uuid& certificate_id) {
-        db::session own(s.settings_as("rewards"));
+        db::session own(school.settings_as("rewards"));
         for (++inside; inside < 2;)
             std::this_thread::yield();
         try {
             own.transact([&](db::transaction& tx) {
-                send_gifts(tx, s.staff_actor(), list_bots(tx).at(0), 500,
+                send_gifts(tx, school.staff_actor(), list_bots(tx).at(0), 500,
                     {.selections = {{base::to_string(certificate_id), "1", 15}}});
                 tx.exec_script("select pg_sleep(0.3)");
             });
@@ -165,121 +167,124 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
             ++refusals;
         }
     };
-    const auto one = s.certificate_of(s.add_graduate()).certificate_id,
-               other = s.certificate_of(s.add_graduate()).certificate_id;
+    const auto one = school.certificate_of(school.add_graduate()).certificate_id,
+               other = school.certificate_of(school.add_graduate()).certificate_id;
     std::thread second(press, other);
     press(one);
     second.join();
     CHECK(refusals == 1);
-    CHECK(s.count_events("gift_requested") == 3);
+    CHECK(school.count_events("gift_requested") == 3);
 }
 
 TEST_CASE("a gift counts for the next account of its recipient")
 {
-    gift_fixture s;
-    const auto first = s.add_graduate();
-    s.gateway.post(s.clara, "/admin/gifts", {{"bot", "own"}, {s.checkbox_name(first), "on"}});
-    s.set_pending_purchase_outcomes("done");
-    REQUIRE(s.count_rows("gift_purchases where state = 'done'") == 1);
-    s.sql(
+    gift_fixture school;
+    const auto first = school.add_graduate();
+    school.gateway.post(school.clara, "/admin/gifts", {{"bot", "own"}, {school.checkbox_name(first), "on"}});
+    school.set_pending_purchase_outcomes("done");
+    REQUIRE(school.count_rows("gift_purchases where state = 'done'") == 1);
+    school.sql(
         "update accounts.users set deleted_at = now(), stepik_user_id = null, telegram_id = null where id = " +
-        s.sql_quoted(first.user_id));
-    s.transact([&](db::transaction& tx) { rewards::delete_account_data(tx, first.user_id); });
+        school.sql_quoted(first.user_id));
+    school.transact([&](db::transaction& tx) { rewards::delete_account_data(tx, first.user_id); });
 
-    const auto second = s.add_graduate();
-    CHECK_THAT(s.gifts_page_html(), Contains(s.checkbox_name(second)));
-    s.sql("update accounts.users set telegram_id = " + std::to_string(first.stepik_user_id) +
-          " where id = " + s.sql_quoted(second.user_id));
-    CHECK_THAT(s.gifts_page_html(), !Contains(s.checkbox_name(second)));
+    const auto second = school.add_graduate();
+    CHECK_THAT(school.gifts_page_html(), Contains(school.checkbox_name(second)));
+    school.sql("update accounts.users set telegram_id = " + std::to_string(first.stepik_user_id) +
+               " where id = " + school.sql_quoted(second.user_id));
+    CHECK_THAT(school.gifts_page_html(), !Contains(school.checkbox_name(second)));
     const auto input =
-        s.transact([](db::transaction& tx) { return load_planner_input(tx, list_bots(tx).at(0), 500); });
+        school.transact([](db::transaction& tx) { return load_planner_input(tx, list_bots(tx).at(0), 500); });
     CHECK(input.spent.gifts_sent_by_rule({}, base::to_string(second.user_id)) == 1);
 }
 
 TEST_CASE("an automatic rule gives one gift at a time, keeps the reserve, and stops when it fails")
 {
-    gift_fixture s;
-    s.add_graduate();
+    gift_fixture school;
+    school.add_graduate();
     const auto path = "/admin/gifts/rules/" + base::to_string(base::new_uuid());
     testkit::fake_gateway::fields form{{"bot", "own"}, {"occasion", "certificate"}, {"gift_id", "1_15"}};
     const auto automatic = [&](const char* version) {
-        return s.gateway.post(s.clara, path + "/automatic", {{"version", version}});
+        return school.gateway.post(school.clara, path + "/automatic", {{"version", version}});
     };
     CHECK(std::ranges::any_of(slices::find("rewards").routes,
         [](const auto& r) { return r.fresh && r.path == "/admin/gifts/rules/{id}/automatic"; }));
-    CHECK(s.gateway.post(s.clara, path, form).status == 303);
+    CHECK(school.gateway.post(school.clara, path, form).status == 303);
     CHECK_THAT(automatic("1").text, Contains("requires both a daily limit") &&
                                         Contains("1 course completion in the last 30 days: 15 ⭐"));
     form.insert(form.end(), {{"max_stars_per_day", "200"}, {"max_total_stars", "200"}});
-    s.gateway.post(s.clara, path, form);
+    school.gateway.post(school.clara, path, form);
     CHECK_THAT(automatic("1").text, Contains("has changed since you opened it"));
     for (int n = 0; n < 6; ++n)
-        s.add_graduate(n > 0);
-    s.run_gift_worker();
-    CHECK(s.count_rows("gift_purchases") == 0);
+        school.add_graduate(n > 0);
+    school.run_gift_worker();
+    CHECK(school.count_rows("gift_purchases") == 0);
 
-    s.sql("insert into telegram.star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)"
-          " values ('c', 'own', 1, gen_random_uuid(), 90, now())");
+    school.sql("insert into telegram.star_payments (charge_id, bot, telegram_id, payment_id, stars, paid_at)"
+               " values ('c', 'own', 1, gen_random_uuid(), 90, now())");
     CHECK(automatic("2").status == 303);
     for (int pass = 0; pass < 2; ++pass)
-        s.run_gift_worker();
-    CHECK_THAT(s.gateway.get(s.clara, path).text,
+        school.run_gift_worker();
+    CHECK_THAT(school.gateway.get(school.clara, path).text,
         Contains("can spend only 10 ⭐. The rest is reserved") && Contains("before the rule"));
-    CHECK(s.count_notifications("is running low") == 1);
-    s.sql("update accounts.users set telegram_id = 1, telegram_verified_at = now() where id = " +
-          s.sql_quoted(s.clara.user_id));
+    CHECK(school.count_notifications("is running low") == 1);
+    school.sql("update accounts.users set telegram_id = 1, telegram_verified_at = now() where id = " +
+               school.sql_quoted(school.clara.user_id));
     for (int pass = 0; pass < 2; ++pass)
-        s.run_gift_worker();
-    CHECK(s.count_rows("gift_purchases") == 1); // Clara's own payment is no reserve
-    CHECK(s.count_notifications("would like to send you a gift") == 1);
+        school.run_gift_worker();
+    CHECK(school.count_rows("gift_purchases") == 1); // Clara's own payment is no reserve
+    CHECK(school.count_notifications("would like to send you a gift") == 1);
     for (int refusal = 0; refusal < 4; ++refusal)
-        s.set_pending_purchase_outcomes("refused", "sold_out");
-    CHECK(s.count_rows("gift_purchases") == 3);
-    CHECK(s.count_notifications("has stopped%This Telegram gift is sold out.") +
-              s.count_notifications("This Telegram gift is sold out.%has stopped") ==
+        school.set_pending_purchase_outcomes("refused", "sold_out");
+    CHECK(school.count_rows("gift_purchases") == 3);
+    CHECK(school.count_notifications("has stopped%This Telegram gift is sold out.") +
+              school.count_notifications("This Telegram gift is sold out.%has stopped") ==
           1);
-    CHECK(s.count_rows("v_today where kind = 'gift_rules'") == 1);
+    CHECK(school.count_rows("v_today where kind = 'gift_rules'") == 1);
 
     automatic("2");
-    s.run_gift_worker();
-    s.set_pending_purchase_outcomes("unknown", "unknown");
-    CHECK(s.count_rows("gift_purchases") == 4);
-    CHECK(s.count_rows("gift_rules where stop_reason = 'unknown'") == 1);
+    school.run_gift_worker();
+    school.set_pending_purchase_outcomes("unknown", "unknown");
+    CHECK(school.count_rows("gift_purchases") == 4);
+    CHECK(school.count_rows("gift_rules where stop_reason = 'unknown'") == 1);
     automatic("2");
-    s.sql("update telegram.bots set courses = '{5,6}' where name = 'own'");
-    s.run_gift_worker();
-    CHECK(s.count_rows("gift_purchases") == 4);
-    CHECK(s.count_rows("gift_rules where stop_reason = 'not_your_stars'") == 1);
+    school.sql("update telegram.bots set courses = '{5,6}' where name = 'own'");
+    school.run_gift_worker();
+    CHECK(school.count_rows("gift_purchases") == 4);
+    CHECK(school.count_rows("gift_rules where stop_reason = 'not_your_stars'") == 1);
 
     // A request that never reaches the bot does not stay in progress, and is not made again.
-    s.sql("delete from telegram.gift_calls; update rewards.gift_purchases set state = 'requested',"
-          " requested_at = now() - interval '49 hours' where state = 'unknown'");
-    s.run_gift_worker();
-    CHECK(s.count_rows("gift_purchases where state = 'not_completed' and blocks_repeat_gift") == 1);
+    school.sql("delete from telegram.gift_calls; update rewards.gift_purchases set state = 'requested',"
+               " requested_at = now() - interval '49 hours' where state = 'unknown'");
+    school.run_gift_worker();
+    CHECK(school.count_rows("gift_purchases where state = 'not_completed' and blocks_repeat_gift") == 1);
 }
 
 TEST_CASE("a gift counts as new only once: not in the first catalog, after a failed fetch, or when it is "
           "relisted")
 {
-    gift_fixture s;
-    const auto saved = s.gateway.call(s.clara, "PUT", "/v1/gifts/rules/" + base::to_string(base::new_uuid()),
-        R"({"occasion": "new_gift", "channel": "t.me/School", "max_price_stars": 30})");
+    gift_fixture school;
+    const auto saved =
+        school.gateway.call(school.clara, "PUT", "/v1/gifts/rules/" + base::to_string(base::new_uuid()),
+            R"({"occasion": "new_gift", "channel": "t.me/School", "max_price_stars": 30})");
     CHECK_THAT(saved.text, Contains(R"("requires_approval":true)") && Contains("@school"));
-    s.set_catalog({{"1", 15}, {"3", 99}});
-    CHECK(s.count_notifications("New Telegram gift") == 0);
-    s.gateway.post(s.clara, "/admin/gifts/new-gift-notifications", {{"bot", "own"}, {"is_enabled", "on"}});
-    s.sql("update telegram.gift_lists set gifts = null");
-    s.run_gift_worker();
+    school.set_catalog({{"1", 15}, {"3", 99}});
+    CHECK(school.count_notifications("New Telegram gift") == 0);
+    school.gateway.post(
+        school.clara, "/admin/gifts/new-gift-notifications", {{"bot", "own"}, {"is_enabled", "on"}});
+    school.sql("update telegram.gift_lists set gifts = null");
+    school.run_gift_worker();
     for (int pass = 0; pass < 2; ++pass)
-        s.set_catalog({{"1", 15}, {"2", 50}, {"3", 99}, {"4", 25}});
-    CHECK(s.count_rows("gift_catalog_changes") == 6);
-    CHECK(s.count_rows("gift_catalog_changes where is_new") == 2);
-    CHECK(s.count_notifications("New Telegram gift") == 1);
-    CHECK(s.query_number("select sum(amount) from rewards.v_today where kind = 'gift_news'") == 25);
+        school.set_catalog({{"1", 15}, {"2", 50}, {"3", 99}, {"4", 25}});
+    CHECK(school.count_rows("gift_catalog_changes") == 6);
+    CHECK(school.count_rows("gift_catalog_changes where is_new") == 2);
+    CHECK(school.count_notifications("New Telegram gift") == 1);
+    CHECK(school.query_number("select sum(amount) from rewards.v_today where kind = 'gift_news'") == 25);
     const auto rule_id = nlohmann::json::parse(saved.text)["rule_id"].get<std::string>();
     for (int press = 0; press < 2; ++press)
-        s.gateway.post(s.clara, "/admin/gifts", {{"bot", "own"}, {"rule_id", rule_id}, {"for-4_4_25", "on"}});
-    CHECK(s.count_rows("gift_purchases where channel = '@school' and stars = 25") == 1);
+        school.gateway.post(
+            school.clara, "/admin/gifts", {{"bot", "own"}, {"rule_id", rule_id}, {"for-4_4_25", "on"}});
+    CHECK(school.count_rows("gift_purchases where channel = '@school' and stars = 25") == 1);
 
     // Each of telegram-bot's reasons has its own sentence, the same on the page and in the API.
     using namespace events::gift_reason;
@@ -288,14 +293,15 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
              not_in_their_country, no_chat_with_bot, not_in_channel, price_changed, text_refused,
              refused_by_telegram, over_limit, unknown, not_sent})
     {
-        s.sql("update rewards.gift_purchases set state = 'refused', reason = '" + std::string(code) + "'");
-        const auto why = nlohmann::json::parse(
-            s.gateway.get(s.clara, "/v1/gifts/purchases").text)["purchases"][0]["reason"];
-        const auto message = why["message"].get<std::string>();
+        school.sql(
+            "update rewards.gift_purchases set state = 'refused', reason = '" + std::string(code) + "'");
+        const auto skip_reason = nlohmann::json::parse(
+            school.gateway.get(school.clara, "/v1/gifts/purchases").text)["purchases"][0]["reason"];
+        const auto message = skip_reason["message"].get<std::string>();
         std::string in_html;
         site::append_html(in_html, message);
         CHECK(sentences.insert(message).second);
-        CHECK_THAT(s.gateway.get(s.clara, "/admin/gifts/history").text, Contains(in_html));
+        CHECK_THAT(school.gateway.get(school.clara, "/admin/gifts/history").text, Contains(in_html));
     }
 }
 

@@ -28,10 +28,11 @@ TEST_CASE("each kind of question is graded as a teacher would")
     for (const auto* error : {"3.1500001", "3.1299", "-1000.0000001", "1000", "pi", "nan"})
         CHECK_FALSE(is_correct_answer(number, {{}, error}));
 
-    for (int of = 1; of <= 60; ++of)
+    for (int question_count = 1; question_count <= 60; ++question_count)
         for (int mark = 1; mark <= 100; ++mark) {
-            const int needed = correct_answers_needed(mark, of);
-            REQUIRE((percent_correct(needed, of) >= mark && percent_correct(needed - 1, of) < mark));
+            const int needed = correct_answers_needed(mark, question_count);
+            REQUIRE((percent_correct(needed, question_count) >= mark &&
+                     percent_correct(needed - 1, question_count) < mark));
         }
 }
 

@@ -10,16 +10,16 @@ using namespace coursegate::rewards;
 namespace {
 
 // "one Why? =right ~wrong", or the line and the beginning of the reason.
-std::string format_draft_summary(const question_draft& d)
+std::string format_draft_summary(const question_draft& draft)
 {
-    if (!d.error.empty())
-        return std::to_string(d.line) + "! " + d.error.text.substr(0, 20); // bytes
-    auto out = std::string(base::name_of(d.parsed.kind)) + " " + d.parsed.text;
-    for (const auto& o : d.parsed.options)
+    if (!draft.error.empty())
+        return std::to_string(draft.line) + "! " + draft.error.text.substr(0, 20); // bytes
+    auto out = std::string(base::name_of(draft.parsed.kind)) + " " + draft.parsed.text;
+    for (const auto& o : draft.parsed.options)
         out += (o.is_correct ? " =" : " ~") + o.text + (o.tolerance.empty() ? "" : "±" + o.tolerance);
-    if (d.parsed.order != option_order::shuffled)
-        out += " @" + std::string(base::name_of(d.parsed.order));
-    return out + (d.parsed.is_case_sensitive ? " @case" : "");
+    if (draft.parsed.order != option_order::shuffled)
+        out += " @" + std::string(base::name_of(draft.parsed.order));
+    return out + (draft.parsed.is_case_sensitive ? " @case" : "");
 }
 
 std::string format_draft_summary(std::string_view text)
@@ -244,10 +244,10 @@ TEST_CASE("a Stepik step is converted to a question, or rejected with a reason")
 
 TEST_CASE("question quality is assessed only with enough answers")
 {
-    question q;
-    q.options = {{"a", true}, {"b", false}, {"c", false}};
+    question question;
+    question.options = {{"a", true}, {"b", false}, {"c", false}};
     const auto verdict = [&](question_statistics r) {
-        return base::name_of(assess_question(q, std::move(r)).verdict);
+        return base::name_of(assess_question(question, std::move(r)).verdict);
     };
     CHECK(verdict({9, 0, {}, {{"b", 9}}}) == "too_few_answers");
     CHECK(verdict({10, 4, {}, {{"a", 4}, {"b", 5}}}) == "wrong_answer_wins");

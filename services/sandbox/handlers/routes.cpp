@@ -71,8 +71,8 @@ http::response image_response(const world& state, std::int64_t id, int width, in
 http::response poster_of_video(const world& state, const http::request& request)
 {
     const auto& code = request.path_parameters.at("code");
-    const auto* const of = state.project_with_media(code);
-    const auto* const video = of == nullptr ? nullptr : of->find_media(code);
+    const auto* const project = state.project_with_media(code);
+    const auto* const video = project == nullptr ? nullptr : project->find_media(code);
     if (video == nullptr)
         return http::response::error(404, "not_found", "no such video");
     return image_response(state, video->lesson, 320, 180);

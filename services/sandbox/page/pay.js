@@ -71,7 +71,7 @@ function show() {
   byId('pay').textContent = t('pay')(formatAmount(bill));
   byId('refuse').textContent = t('refuse');
   byId('choices').hidden = !isOpen;
-  byId('forge').hidden = !bill.tells_shop;
+  byId('forge').hidden = !bill.has_webhook;
   const end = isPaid ? t('paid') : t('over');
   byId('state').textContent = isOpen ? '' : end + (bill.return_url ? '' : `. ${t('close')}`);
   byId('back').hidden = isOpen || !bill.return_url;

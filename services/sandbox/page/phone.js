@@ -246,7 +246,7 @@ function show() {
 }
 
 function showBot(view) {
-  const isBlocked = view.standing === 'kicked';
+  const isBlocked = view.bot_status === 'kicked';
   const isNew = view.messages.length === 0 || Boolean(state.start);
   byId('bot-name').textContent = view.bot.first_name;
   byId('bot-state').textContent = isBlocked ? t('blocked') : view.action ? t('actions')[view.action] ?? '…' : `@${view.bot.username}`;
@@ -528,9 +528,9 @@ byId('menu').addEventListener('click', () => runAction(async () => {
   else openApp(app.web_app.url, (await call('POST', 'telegram/init-data', chatTarget())).init_data);
 }));
 const setBlocked = (blocked) => runAction(() => call('POST', 'telegram/block', { ...chatTarget(), blocked }));
-byId('block').addEventListener('click', () => setBlocked(state.view.standing !== 'kicked'));
+byId('block').addEventListener('click', () => setBlocked(state.view.bot_status !== 'kicked'));
 byId('begin').addEventListener('click', () => {
-  if (state.view.standing === 'kicked') return setBlocked(false);
+  if (state.view.bot_status === 'kicked') return setBlocked(false);
   const text = `/start ${state.start}`.trim();
   state.start = '';
   return send(text);

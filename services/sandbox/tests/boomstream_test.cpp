@@ -23,8 +23,8 @@ const std::string plain_query = "code=SBXGROUP&media=V1859688&email=a%40example.
 
 TEST_CASE("addbuyer by POST, JSON and Bearer returns the recorded fields and is idempotent")
 {
-    sandbox_fixture p;
-    const auto first = p.call_boomstream("ppv/addbuyer", add_buyer_body());
+    sandbox_fixture sandbox;
+    const auto first = sandbox.call_boomstream("ppv/addbuyer", add_buyer_body());
     REQUIRE(first.status == 200);
     CHECK(first.value["Status"] == "Success");
     CHECK(first.value["Hash"] == "123456789");
@@ -36,10 +36,10 @@ TEST_CASE("addbuyer by POST, JSON and Bearer returns the recorded fields and is 
     CHECK(first.value["Version"] == "1.2");
     CHECK(first.value["Versions"].size() == 3);
     CHECK(first.value["RequestURI"] == "/api/ppv/addbuyer");
-    const auto again = p.call_boomstream("ppv/addbuyer", add_buyer_body());
+    const auto again = sandbox.call_boomstream("ppv/addbuyer", add_buyer_body());
     CHECK(again.value["Hash"] == "123456789");
-    CHECK(p.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"].size() == 1);
-    const auto ledger = p.call_control("GET", "ledger").value["buyers"];
+    CHECK(sandbox.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"].size() == 1);
+    const auto ledger = sandbox.call_control("GET", "ledger").value["buyers"];
     REQUIRE(ledger.size() == 1);
     CHECK(ledger[0]["created"] == 1);
     CHECK(ledger[0]["refreshed"] == 1);
@@ -49,21 +49,21 @@ TEST_CASE("addbuyer by POST, JSON and Bearer returns the recorded fields and is 
 
 TEST_CASE("GET with the key in the query returns XML, and echoes the key")
 {
-    sandbox_fixture p;
-    const auto got = p.send("GET", "/api/ppv/addbuyer?apikey=sandbox-key&" + plain_query);
-    REQUIRE(got.status == 200);
-    CHECK(got.headers.get("Content-Type")->starts_with("text/xml"));
-    CHECK(got.body.find("<Response>") != std::string::npos);
-    CHECK(got.body.find("<Items><Item><Hash>") != std::string::npos);
-    CHECK(got.body.find("<Status>Success</Status><Version>1.0</Version>") != std::string::npos);
-    CHECK(got.body.find("<RequestURI>/api/ppv/addbuyer?apikey=sandbox-key&amp;code=SBXGROUP") !=
+    sandbox_fixture sandbox;
+    const auto response = sandbox.send("GET", "/api/ppv/addbuyer?apikey=sandbox-key&" + plain_query);
+    REQUIRE(response.status == 200);
+    CHECK(response.headers.get("Content-Type")->starts_with("text/xml"));
+    CHECK(response.body.find("<Response>") != std::string::npos);
+    CHECK(response.body.find("<Items><Item><Hash>") != std::string::npos);
+    CHECK(response.body.find("<Status>Success</Status><Version>1.0</Version>") != std::string::npos);
+    CHECK(response.body.find("<RequestURI>/api/ppv/addbuyer?apikey=sandbox-key&amp;code=SBXGROUP") !=
           std::string::npos);
-    const auto list = p.send("GET", "/api/ppv/listbuyers?apikey=sandbox-key&code=SBXGROUP");
+    const auto list = sandbox.send("GET", "/api/ppv/listbuyers?apikey=sandbox-key&code=SBXGROUP");
     CHECK(list.body.find("<Items><Item><Email>a@example.org</Email><Phone/><Hash>") != std::string::npos);
     CHECK(list.body.find(
               "<AccessStartDate/><Recovery>20</Recovery><DatePurchase>2026-01-02 06:04:05</DatePurchase>"
               "<IsManual>1</IsManual></Item></Items>") != std::string::npos);
-    const auto as_json = p.send("GET", "/api/ppv/listbuyers?format=json&ver=1.1&code=SBXGROUP", {},
+    const auto as_json = sandbox.send("GET", "/api/ppv/listbuyers?format=json&ver=1.1&code=SBXGROUP", {},
         {{"Authorization", "Bearer sandbox-key"}});
     CHECK(as_json.value["Items"][0]["Recovery"] == "20"); // a text here
     CHECK(as_json.value["Version"] == "1.1");
@@ -73,196 +73,205 @@ TEST_CASE("GET with the key in the query returns XML, and echoes the key")
 TEST_CASE(
     "without a hash a buyer gets nine digits, and the same email a second buyer unless the setting is off")
 {
-    sandbox_fixture p;
-    auto r = add_buyer_body();
-    r.erase("hash");
-    const auto hash = p.call_boomstream("ppv/addbuyer", r).value["Hash"].get<std::string>();
+    sandbox_fixture sandbox;
+    auto body = add_buyer_body();
+    body.erase("hash");
+    const auto hash = sandbox.call_boomstream("ppv/addbuyer", body).value["Hash"].get<std::string>();
     CHECK(hash.size() == 9);
     CHECK(hash.find_first_not_of("0123456789") == std::string::npos);
-    CHECK(p.call_boomstream("ppv/addbuyer", r).value["Hash"] != hash);
-    p.call_control("PUT", "settings", {{"duplicate_buyers", false}});
-    CHECK(p.call_boomstream("ppv/addbuyer", r).value["Hash"] == hash);
-    CHECK(p.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"].size() == 2);
+    CHECK(sandbox.call_boomstream("ppv/addbuyer", body).value["Hash"] != hash);
+    sandbox.call_control("PUT", "settings", {{"duplicate_buyers", false}});
+    CHECK(sandbox.call_boomstream("ppv/addbuyer", body).value["Hash"] == hash);
+    CHECK(sandbox.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"].size() == 2);
 }
 
 TEST_CASE("every error is HTTP 200 with Status Failed and a message")
 {
-    sandbox_fixture p;
-    const auto message = [](const sandbox_fixture::test_response& a) {
-        CHECK(a.status == 200);
-        CHECK(a.value["Status"] == "Failed");
-        return a.value["Message"].get<std::string>();
+    sandbox_fixture sandbox;
+    const auto message = [](const sandbox_fixture::test_response& response) {
+        CHECK(response.status == 200);
+        CHECK(response.value["Status"] == "Failed");
+        return response.value["Message"].get<std::string>();
     };
-    CHECK(message(p.call_boomstream("ppv/addbuyer", add_buyer_body(), "wrong")) == "Invalid API key");
-    CHECK(message(p.send("GET", "/api/ppv/listbuyers?apikey=wrong&format=json&code=SBXGROUP")) ==
+    CHECK(message(sandbox.call_boomstream("ppv/addbuyer", add_buyer_body(), "wrong")) == "Invalid API key");
+    CHECK(message(sandbox.send("GET", "/api/ppv/listbuyers?apikey=wrong&format=json&code=SBXGROUP")) ==
           "Application not found");
-    CHECK(message(p.send("GET", "/api/ppv/listbuyers?format=json&code=SBXGROUP")) == "Unauthorized");
-    CHECK(message(p.call_boomstream("ppv/addbuyer", add_buyer_body("1", "NOTTHERE"))) ==
+    CHECK(message(sandbox.send("GET", "/api/ppv/listbuyers?format=json&code=SBXGROUP")) == "Unauthorized");
+    CHECK(message(sandbox.call_boomstream("ppv/addbuyer", add_buyer_body("1", "NOTTHERE"))) ==
           "Subscription not found");
-    auto r = add_buyer_body();
-    r["media"] = "NOTTHERE";
-    CHECK(message(p.call_boomstream("ppv/addbuyer", r)) == "Media not found");
-    r.erase("media");
-    CHECK(message(p.call_boomstream("ppv/addbuyer", r)) == "Missing required parameter: media");
-    CHECK(message(p.call_boomstream("ppv/addbuyer", {{"media", "V1859688"}})) ==
+    auto body = add_buyer_body();
+    body["media"] = "NOTTHERE";
+    CHECK(message(sandbox.call_boomstream("ppv/addbuyer", body)) == "Media not found");
+    body.erase("media");
+    CHECK(message(sandbox.call_boomstream("ppv/addbuyer", body)) == "Missing required parameter: media");
+    CHECK(message(sandbox.call_boomstream("ppv/addbuyer", {{"media", "V1859688"}})) ==
           "Missing required parameter: code");
-    r = add_buyer_body();
-    r["access_expire"] = "soon";
-    CHECK(message(p.call_boomstream("ppv/addbuyer", r)) == "Invalid parameter value: access_expire");
-    CHECK(message(p.call_boomstream("ppv/nonsense", json::object())) == "Method not found");
-    CHECK(message(p.call_boomstream("playlist/list", json::object())) == "Method not found");
-    CHECK(message(p.call_boomstream("ppv/deletebuyer", {{"code", "SBXGROUP"}, {"hash", "1"}})) ==
+    body = add_buyer_body();
+    body["access_expire"] = "soon";
+    CHECK(message(sandbox.call_boomstream("ppv/addbuyer", body)) == "Invalid parameter value: access_expire");
+    CHECK(message(sandbox.call_boomstream("ppv/nonsense", json::object())) == "Method not found");
+    CHECK(message(sandbox.call_boomstream("playlist/list", json::object())) == "Method not found");
+    CHECK(message(sandbox.call_boomstream("ppv/deletebuyer", {{"code", "SBXGROUP"}, {"hash", "1"}})) ==
           "Buyer not found");
-    CHECK(message(p.call_boomstream("media/info", {{"code", "NOTTHERE"}})) == "Media not found");
-    CHECK(message(p.send("POST", "/api/ppv/list", "not json", {{"Authorization", "Bearer sandbox-key"}})) ==
-          "Invalid JSON");
+    CHECK(message(sandbox.call_boomstream("media/info", {{"code", "NOTTHERE"}})) == "Media not found");
+    CHECK(message(sandbox.send("POST", "/api/ppv/list", "not json",
+              {{"Authorization", "Bearer sandbox-key"}})) == "Invalid JSON");
     // An explicit key wins over a good header.
-    CHECK(message(p.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}, {"apikey", "wrong"}})) ==
+    CHECK(message(sandbox.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}, {"apikey", "wrong"}})) ==
           "Invalid API key");
-    p.call_control("PUT", "settings", {{"api_key_ok", false}});
-    CHECK(message(p.call_boomstream("ppv/list", json::object())) == "Invalid API key");
-    CHECK(p.call_control("GET", "ledger").value["buyers"].empty());
+    sandbox.call_control("PUT", "settings", {{"api_key_ok", false}});
+    CHECK(message(sandbox.call_boomstream("ppv/list", json::object())) == "Invalid API key");
+    CHECK(sandbox.call_control("GET", "ledger").value["buyers"].empty());
 }
 
 TEST_CASE("updatebuyer changes the expiry and the activations, deletebuyer ends it")
 {
-    sandbox_fixture p;
-    p.call_boomstream("ppv/addbuyer", add_buyer_body());
-    const auto updated = p.call_boomstream("ppv/updatebuyer",
+    sandbox_fixture sandbox;
+    sandbox.call_boomstream("ppv/addbuyer", add_buyer_body());
+    const auto updated = sandbox.call_boomstream("ppv/updatebuyer",
         {{"code", "SBXGROUP"}, {"hash", "123456789"}, {"access_expire", "2027-01-01"}, {"activation", 3}});
     CHECK(updated.value["AccessExpirationDate"] == "2027-01-01 23:59:59");
     CHECK(updated.value["Recovery"] == 3);
-    const auto deleted = p.call_boomstream("ppv/deletebuyer", {{"code", "SBXGROUP"}, {"hash", "123456789"}});
+    const auto deleted =
+        sandbox.call_boomstream("ppv/deletebuyer", {{"code", "SBXGROUP"}, {"hash", "123456789"}});
     CHECK(deleted.value["Status"] == "Success");
-    CHECK_FALSE(p.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value.contains("Items"));
-    CHECK(p.call_control("GET", "ledger").value["buyers"][0]["live"] == false);
+    CHECK_FALSE(sandbox.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value.contains("Items"));
+    CHECK(sandbox.call_control("GET", "ledger").value["buyers"][0]["live"] == false);
 }
 
 TEST_CASE("lists come in three shapes, by setting or in turn")
 {
-    sandbox_fixture p;
-    p.call_boomstream("ppv/addbuyer", add_buyer_body());
+    sandbox_fixture sandbox;
+    sandbox.call_boomstream("ppv/addbuyer", add_buyer_body());
     const auto items = [&] {
-        return p.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"];
+        return sandbox.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"];
     };
     CHECK(items().is_array());
-    p.call_control("PUT", "settings", {{"list_shape", "item_list"}});
+    sandbox.call_control("PUT", "settings", {{"list_shape", "item_list"}});
     CHECK(items()["Item"].is_array());
-    p.call_control("PUT", "settings", {{"list_shape", "item_object"}});
+    sandbox.call_control("PUT", "settings", {{"list_shape", "item_object"}});
     CHECK(items()["Item"]["Hash"] == "123456789");
-    p.call_boomstream("ppv/addbuyer", add_buyer_body("987654321"));
+    sandbox.call_boomstream("ppv/addbuyer", add_buyer_body("987654321"));
     CHECK(items()["Item"].size() == 2); // only one item can be an object
-    p.call_boomstream("ppv/deletebuyer", {{"code", "SBXGROUP"}, {"hash", "987654321"}});
-    p.call_control("PUT", "settings", {{"list_shape", "rotating"}});
+    sandbox.call_boomstream("ppv/deletebuyer", {{"code", "SBXGROUP"}, {"hash", "987654321"}});
+    sandbox.call_control("PUT", "settings", {{"list_shape", "rotating"}});
     std::set<std::string> shapes;
     for (int i = 0; i < 3; ++i) {
-        const auto got = items();
-        shapes.insert(got.is_array() ? "array" : got["Item"].is_array() ? "list" : "object");
+        const auto listed = items();
+        shapes.insert(listed.is_array() ? "array" : listed["Item"].is_array() ? "list" : "object");
     }
     CHECK(shapes.size() == 3);
-    CHECK(p.call_boomstream("ppv/info", add_buyer_body()).value["Items"]["Item"]["Activation"] == "20");
+    CHECK(sandbox.call_boomstream("ppv/info", add_buyer_body()).value["Items"]["Item"]["Activation"] == "20");
 }
 
 TEST_CASE("each variant of unknown subscription behaviour can be simulated")
 {
-    sandbox_fixture p;
-    CHECK(p.call_boomstream("ppv/info", {{"code", "SBXGROUP"}}).value["Message"] ==
+    sandbox_fixture sandbox;
+    CHECK(sandbox.call_boomstream("ppv/info", {{"code", "SBXGROUP"}}).value["Message"] ==
           "Parameter media is required");
-    p.call_control("PUT", "settings", {{"buyers_begin_without_devices", true}});
-    CHECK(p.call_boomstream("ppv/addbuyer", add_buyer_body()).value["Recovery"] == 0);
+    sandbox.call_control("PUT", "settings", {{"buyers_begin_without_devices", true}});
+    CHECK(sandbox.call_boomstream("ppv/addbuyer", add_buyer_body()).value["Recovery"] == 0);
 }
 
 TEST_CASE("Status may be missing on success, and numbers may all be texts")
 {
-    sandbox_fixture p;
-    p.call_control("PUT", "settings", {{"omit_status", true}, {"numbers", "strings"}});
-    const auto added = p.call_boomstream("ppv/addbuyer", add_buyer_body());
+    sandbox_fixture sandbox;
+    sandbox.call_control("PUT", "settings", {{"omit_status", true}, {"numbers", "strings"}});
+    const auto added = sandbox.call_boomstream("ppv/addbuyer", add_buyer_body());
     CHECK_FALSE(added.value.contains("Status"));
     CHECK(added.value["Recovery"] == "20");
-    CHECK(p.call_boomstream("ppv/addbuyer", add_buyer_body("1", "NOTTHERE")).value["Status"] == "Failed");
+    CHECK(
+        sandbox.call_boomstream("ppv/addbuyer", add_buyer_body("1", "NOTTHERE")).value["Status"] == "Failed");
 }
 
 TEST_CASE("subscriptions are made, filled and listed; media are described")
 {
-    sandbox_fixture p;
-    const auto made =
-        p.call_boomstream("ppv/create", {{"name", "Блок 1"}, {"subscription_type", "password"},
-                                            {"type", "group"}, {"period", 90}, {"activation", 5}});
-    REQUIRE(made.value["Status"] == "Success");
-    const auto code = made.value["Code"].get<std::string>();
+    sandbox_fixture sandbox;
+    const auto created =
+        sandbox.call_boomstream("ppv/create", {{"name", "Блок 1"}, {"subscription_type", "password"},
+                                                  {"type", "group"}, {"period", 90}, {"activation", 5}});
+    REQUIRE(created.value["Status"] == "Success");
+    const auto code = created.value["Code"].get<std::string>();
     CHECK(code.size() == 8);
-    CHECK(p.call_boomstream("ppv/create", {{"name", "x"}, {"subscription_type", "password"}})
+    CHECK(sandbox.call_boomstream("ppv/create", {{"name", "x"}, {"subscription_type", "password"}})
               .value["Message"] == "Missing required parameter: period");
-    CHECK(p.call_boomstream("ppv/addmedia", {{"code", code}, {"media", "V1859688"}}).value["Status"] ==
+    CHECK(sandbox.call_boomstream("ppv/addmedia", {{"code", code}, {"media", "V1859688"}}).value["Status"] ==
           "Success");
-    CHECK(p.call_boomstream("ppv/addmedia", {{"code", code}, {"media", "NOTTHERE"}}).value["Status"] ==
+    CHECK(sandbox.call_boomstream("ppv/addmedia", {{"code", code}, {"media", "NOTTHERE"}}).value["Status"] ==
           "Failed");
-    const auto listed = p.call_boomstream("ppv/listmedia", {{"code", code}}).value["Medias"];
+    const auto listed = sandbox.call_boomstream("ppv/listmedia", {{"code", code}}).value["Medias"];
     REQUIRE(listed.size() == 1);
     CHECK(listed[0]["Width"] == "1920");
     CHECK(listed[0]["Duration"].is_number_integer());
     CHECK_FALSE(listed[0].contains("PublishKey")); // 1.2
-    const auto before = p.send("GET", "/api/ppv/listmedia?apikey=sandbox-key&format=json&code=" + code);
+    const auto before = sandbox.send("GET", "/api/ppv/listmedia?apikey=sandbox-key&format=json&code=" + code);
     CHECK(before.value["Medias"][0].contains("PublishKey"));
-    const auto added = p.call_boomstream(
+    const auto added = sandbox.call_boomstream(
         "ppv/addbuyer", {{"code", code}, {"media", "V1859688"}, {"email", "b@example.org"}});
     CHECK(added.value["Period"] == 90);
     CHECK(added.value["Recovery"] == 5);
-    CHECK(p.call_boomstream("ppv/update", {{"code", code}, {"activation", 9}}).value["Status"] == "Success");
-    p.call_control("PUT", "settings", {{"info_needs_buyer", false}});
-    CHECK(p.call_boomstream("ppv/info", {{"code", code}}).value["Items"]["Item"]["Activation"] == "9");
-    CHECK(p.call_boomstream("ppv/listbuyers", {{"code", code}}).value["Items"].size() == 1);
-    CHECK(p.call_boomstream("ppv/deletemedia", {{"code", code}, {"media", "V1859688"}}).value["Status"] ==
+    CHECK(sandbox.call_boomstream("ppv/update", {{"code", code}, {"activation", 9}}).value["Status"] ==
           "Success");
-    CHECK(p.call_boomstream("ppv/list", json::object()).value["Items"].size() == 55);
-    CHECK(p.call_boomstream("ppv/delete", {{"code", code}}).value["Status"] == "Success");
-    CHECK(p.call_boomstream("ppv/list", json::object()).value["Items"].size() == 54);
+    sandbox.call_control("PUT", "settings", {{"info_needs_buyer", false}});
+    CHECK(sandbox.call_boomstream("ppv/info", {{"code", code}}).value["Items"]["Item"]["Activation"] == "9");
+    CHECK(sandbox.call_boomstream("ppv/listbuyers", {{"code", code}}).value["Items"].size() == 1);
+    CHECK(
+        sandbox.call_boomstream("ppv/deletemedia", {{"code", code}, {"media", "V1859688"}}).value["Status"] ==
+        "Success");
+    CHECK(sandbox.call_boomstream("ppv/list", json::object()).value["Items"].size() == 55);
+    CHECK(sandbox.call_boomstream("ppv/delete", {{"code", code}}).value["Status"] == "Success");
+    CHECK(sandbox.call_boomstream("ppv/list", json::object()).value["Items"].size() == 54);
 
-    const auto bulk =
-        p.call_boomstream("media/bulkinfo", {{"code", json::array({"V1859688", "NOTTHERE", "V1852228"})}});
+    const auto bulk = sandbox.call_boomstream(
+        "media/bulkinfo", {{"code", json::array({"V1859688", "NOTTHERE", "V1852228"})}});
     REQUIRE(bulk.value["Items"].size() == 2);
     CHECK(bulk.value["Items"][1]["Title"] == "Добро пожаловать");
-    CHECK(p.send("GET", "/api/media/bulkinfo?apikey=sandbox-key&format=json&code[]=V1859688&code[]=V1852228")
-              .value["Items"]
-              .size() == 2);
-    CHECK(p.call_boomstream("media/info", {{"code", "V1859688"}}).value["PlayerLink"] ==
+    CHECK(
+        sandbox
+            .send("GET", "/api/media/bulkinfo?apikey=sandbox-key&format=json&code[]=V1859688&code[]=V1852228")
+            .value["Items"]
+            .size() == 2);
+    CHECK(sandbox.call_boomstream("media/info", {{"code", "V1859688"}}).value["PlayerLink"] ==
           "https://play.boomstream.com/V1859688");
 }
 
 TEST_CASE("the player plays for a buyer and is restricted for everybody else, always with HTTP 200")
 {
-    sandbox_fixture p;
+    sandbox_fixture sandbox;
     auto r = add_buyer_body();
     r["access_expire"] = "2026-01-02 07:00:00"; // 04:00 UTC
-    p.call_boomstream("ppv/addbuyer", r);
-    p.call_boomstream("ppv/updatebuyer", {{"code", "SBXGROUP"}, {"hash", "123456789"}, {"activation", 2}});
+    sandbox.call_boomstream("ppv/addbuyer", r);
+    sandbox.call_boomstream(
+        "ppv/updatebuyer", {{"code", "SBXGROUP"}, {"hash", "123456789"}, {"activation", 2}});
     const auto open = [&](const std::string& device, const std::string& code = "123456789") {
-        const auto got = p.send("GET", "/V1855854?id_recovery=" + code, {}, {{"X-Device", device}});
-        CHECK(got.status == 200);
-        const auto at = got.body.find("data-state=\"") + 12;
-        return got.body.substr(at, got.body.find('"', at) - at);
+        const auto response =
+            sandbox.send("GET", "/V1855854?id_recovery=" + code, {}, {{"X-Device", device}});
+        CHECK(response.status == 200);
+        const auto offset = response.body.find("data-state=\"") + 12;
+        return response.body.substr(offset, response.body.find('"', offset) - offset);
     };
-    CHECK(p.send("GET", "/V1855854").body.find("data-state=\"no_code\"") != std::string::npos);
+    CHECK(sandbox.send("GET", "/V1855854").body.find("data-state=\"no_code\"") != std::string::npos);
     CHECK(open("phone", "000000000") == "wrong_code");
     CHECK(open("phone") == "plays");
     CHECK(open("phone", "123-456-789") == "plays");
     CHECK(open("laptop") == "plays");
     CHECK(open("tablet") == "no_activation");
-    CHECK(p.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"][0]["Recovery"] == "0");
-    p.clock.advance(1h);
+    CHECK(sandbox.call_boomstream("ppv/listbuyers", {{"code", "SBXGROUP"}}).value["Items"][0]["Recovery"] ==
+          "0");
+    sandbox.clock.advance(1h);
     CHECK(open("phone") == "expired");
-    CHECK(p.send("GET", "/player.html?code=V1855854").status == 200);
-    CHECK(p.send("GET", "/AAAAAAAA").status == 404);
-    CHECK(p.send("GET", "/favicon.ico").status == 404);
+    CHECK(sandbox.send("GET", "/player.html?code=V1855854").status == 200);
+    CHECK(sandbox.send("GET", "/AAAAAAAA").status == 404);
+    CHECK(sandbox.send("GET", "/favicon.ico").status == 404);
 }
 
 TEST_CASE("a video's reported length is that of the file that it plays, which is served in ranges")
 {
-    sandbox_fixture p;
+    sandbox_fixture sandbox;
     std::size_t total_bytes = 0;
     for (const auto& video : sample_videos) {
         const auto path = "/videos/" + std::string(video.name) + ".mp4";
-        const auto file = p.send("GET", path).body;
+        const auto file = sandbox.send("GET", path).body;
         total_bytes += file.size();
         const auto number_at = [&, header = file.find("mvhd")](
                                    std::size_t offset) { // ISO/IEC 14496-12, 8.2.2
@@ -273,43 +282,46 @@ TEST_CASE("a video's reported length is that of the file that it plays, which is
         };
         CHECK(number_at(20) / number_at(16) == video.seconds);
         CHECK(file.find("mp4a") != std::string::npos); // it has sound
-        const auto part = p.send("GET", path, {}, {{"Range", "bytes=4-7"}});
+        const auto part = sandbox.send("GET", path, {}, {{"Range", "bytes=4-7"}});
         CHECK((part.status == 206 && part.body == "ftyp"));
-        CHECK(p.send("GET", path, {}, {{"Range", "bytes=100-"}}).body == file.substr(100));
-        CHECK(p.send("GET", path, {}, {{"Range", "bytes=9000000-"}}).status == 416);
+        CHECK(sandbox.send("GET", path, {}, {{"Range", "bytes=100-"}}).body == file.substr(100));
+        CHECK(sandbox.send("GET", path, {}, {{"Range", "bytes=9000000-"}}).status == 416);
     }
     CHECK(total_bytes <= 1'500'000);
 }
 
 TEST_CASE("the player can refuse other domains, and can depend on its cookie")
 {
-    sandbox_fixture p;
-    p.call_boomstream("ppv/addbuyer", add_buyer_body());
+    sandbox_fixture sandbox;
+    sandbox.call_boomstream("ppv/addbuyer", add_buyer_body());
     const std::string url = "/V1855854?id_recovery=123456789";
     const auto activations_left = [&] {
-        return p.call_control("GET", "ledger").value["buyers"][0]["recovery"];
+        return sandbox.call_control("GET", "ledger").value["buyers"][0]["recovery"];
     };
-    p.call_control(
+    sandbox.call_control(
         "PUT", "settings", {{"allowed_domain", "school.example"}, {"player_cookie", "counts_devices"}});
-    CHECK(p.send("GET", url).status == 403);
-    CHECK(p.send("GET", url, {}, {{"Referer", "https://other.example/"}}).status == 403);
+    CHECK(sandbox.send("GET", url).status == 403);
+    CHECK(sandbox.send("GET", url, {}, {{"Referer", "https://other.example/"}}).status == 403);
     for (int visit = 0; visit < 2; ++visit)
-        CHECK(p.send("GET", url, {}, {{"Referer", "https://school.example/"}}).status == 200);
+        CHECK(sandbox.send("GET", url, {}, {{"Referer", "https://school.example/"}}).status == 200);
     CHECK(activations_left() == 18);
 
-    p.call_control("PUT", "settings", {{"allowed_domain", ""}, {"player_cookie", "required"}});
-    CHECK(p.send("GET", url + "&exchanged=1").body.find("data-state=\"no_cookie\"") != std::string::npos);
+    sandbox.call_control("PUT", "settings", {{"allowed_domain", ""}, {"player_cookie", "required"}});
+    CHECK(
+        sandbox.send("GET", url + "&exchanged=1").body.find("data-state=\"no_cookie\"") != std::string::npos);
     for (int visit = 0; visit < 2; ++visit)
-        CHECK(p.send("GET", url, {}, {{"Cookie", "device=555555555"}}).body.find("<video") !=
+        CHECK(sandbox.send("GET", url, {}, {{"Cookie", "device=555555555"}}).body.find("<video") !=
               std::string::npos);
     CHECK(activations_left() == 17);
 }
 
 TEST_CASE("the player's config says whether a code works, and spends an activation only with the setting")
 {
-    sandbox_fixture p;
-    p.call_boomstream("ppv/addbuyer", add_buyer_body());
-    const auto config = [&](const std::string& more) { return p.send("GET", "/V1855854/config" + more); };
+    sandbox_fixture sandbox;
+    sandbox.call_boomstream("ppv/addbuyer", add_buyer_body());
+    const auto config = [&](const std::string& query) {
+        return sandbox.send("GET", "/V1855854/config" + query);
+    };
     const auto closed = config("");
     CHECK(closed.status == 200);
     CHECK(closed.value["mediaData"].is_null());
@@ -318,21 +330,21 @@ TEST_CASE("the player's config says whether a code works, and spends an activati
     CHECK(open.value["mediaData"].is_object());
     CHECK(open.value["accessRestricted"].is_null());
     CHECK(open.value["entity"]["title"] == "Переменные");
-    CHECK(p.send("GET", "/AAAAAAAA/config").status == 404);
-    CHECK(p.call_control("GET", "ledger").value["buyers"][0]["recovery"] == 20);
-    p.call_control("PUT", "settings", {{"config_spends_activation", true}});
+    CHECK(sandbox.send("GET", "/AAAAAAAA/config").status == 404);
+    CHECK(sandbox.call_control("GET", "ledger").value["buyers"][0]["recovery"] == 20);
+    sandbox.call_control("PUT", "settings", {{"config_spends_activation", true}});
     config("?id_recovery=123456789");
     config("?id_recovery=123456789");
-    CHECK(p.call_control("GET", "ledger").value["buyers"][0]["recovery"] == 19);
+    CHECK(sandbox.call_control("GET", "ledger").value["buyers"][0]["recovery"] == 19);
 }
 
 TEST_CASE("a single subscription opens one lesson only")
 {
-    sandbox_fixture p;
-    auto r = add_buyer_body("123456789", "S1859688");
-    p.call_boomstream("ppv/addbuyer", r);
-    CHECK(p.send("GET", "/V1859688/config?id_recovery=123456789").value["mediaData"].is_object());
-    CHECK(p.send("GET", "/V1855854/config?id_recovery=123456789").value["mediaData"].is_null());
-    r["media"] = "V1855854";
-    CHECK(p.call_boomstream("ppv/addbuyer", r).value["Message"] == "Media not found");
+    sandbox_fixture sandbox;
+    auto body = add_buyer_body("123456789", "S1859688");
+    sandbox.call_boomstream("ppv/addbuyer", body);
+    CHECK(sandbox.send("GET", "/V1859688/config?id_recovery=123456789").value["mediaData"].is_object());
+    CHECK(sandbox.send("GET", "/V1855854/config?id_recovery=123456789").value["mediaData"].is_null());
+    body["media"] = "V1855854";
+    CHECK(sandbox.call_boomstream("ppv/addbuyer", body).value["Message"] == "Media not found");
 }

@@ -8,10 +8,10 @@ using namespace coursegate::sandbox;
 TEST_CASE("a sandbox needs no setting at all")
 {
     runtime::environment env(std::vector<std::pair<std::string, std::string>>{});
-    const auto c = read_config(env);
+    const auto config = read_config(env);
     env.throw_if_errors();
-    CHECK(c.port == 8090);
-    CHECK(c.students == 0);
+    CHECK(config.port == 8090);
+    CHECK(config.students == 0);
 }
 
 TEST_CASE("all errors in the sandbox's settings are reported together")

@@ -10,12 +10,12 @@ using namespace std::chrono_literals;
 TEST_CASE("a counted fault hits the next N calls under its path and is then removed")
 {
     fault_plan plan;
-    fault_rule r;
-    r.target = target::boomstream;
-    r.kind = fault_kind::drop;
-    r.count = 2;
-    r.path = "/api/ppv/addbuyer";
-    plan.add(r);
+    fault_rule rule;
+    rule.target = target::boomstream;
+    rule.kind = fault_kind::drop;
+    rule.count = 2;
+    rule.path = "/api/ppv/addbuyer";
+    plan.add(rule);
     CHECK_FALSE(plan.pick_fault(target::stepik, "/api/ppv/addbuyer").fault.has_value());
     CHECK_FALSE(plan.pick_fault(target::boomstream, "/api/ppv/listbuyers").fault.has_value());
     CHECK(plan.pick_fault(target::boomstream, "/api/ppv/addbuyer").fault->kind == fault_kind::drop);
@@ -31,11 +31,11 @@ TEST_CASE("a counted fault hits the next N calls under its path and is then remo
 TEST_CASE("a fault with body_has spares other requests")
 {
     fault_plan plan;
-    fault_rule r;
-    r.target = target::telegram;
-    r.kind = fault_kind::drop;
-    r.body_has = "-1007";
-    plan.add(r);
+    fault_rule rule;
+    rule.target = target::telegram;
+    rule.kind = fault_kind::drop;
+    rule.body_has = "-1007";
+    plan.add(rule);
     CHECK_FALSE(plan.pick_fault(target::telegram, "/sendMessage", R"({"chat_id":42})").fault.has_value());
     CHECK(plan.pick_fault(target::telegram, "/sendMessage", R"({"chat_id":-1007})").fault.has_value());
 }
@@ -44,10 +44,10 @@ TEST_CASE("a share hits about that share of calls, the same ones for the same se
 {
     const auto hits = [](std::uint64_t seed) {
         fault_plan plan{seed};
-        fault_rule r;
-        r.kind = fault_kind::status_500;
-        r.share = 0.2;
-        plan.add(r);
+        fault_rule rule;
+        rule.kind = fault_kind::status_500;
+        rule.share = 0.2;
+        plan.add(rule);
         std::string out;
         for (int i = 0; i < 1000; ++i)
             out += plan.pick_fault(target::stepik, "/api/courses").fault ? 'x' : '.';
@@ -73,10 +73,10 @@ TEST_CASE("latencies add up beside the one fault that shows")
     fault_rule broken;
     broken.kind = fault_kind::status_429;
     const auto id = plan.add(broken);
-    auto d = plan.pick_fault(target::stepik, "/api/courses");
-    CHECK(d.latency_ms == 50);
-    REQUIRE(d.fault.has_value());
-    CHECK(d.fault->kind == fault_kind::status_429);
+    auto fault = plan.pick_fault(target::stepik, "/api/courses");
+    CHECK(fault.latency_ms == 50);
+    REQUIRE(fault.fault.has_value());
+    CHECK(fault.fault->kind == fault_kind::status_429);
     CHECK(plan.remove(id));
     CHECK_FALSE(plan.remove(id));
     CHECK_FALSE(plan.pick_fault(target::stepik, "/api/courses").fault.has_value());
@@ -85,18 +85,18 @@ TEST_CASE("latencies add up beside the one fault that shows")
 TEST_CASE("calls are counted by what they were, and the busiest second is known")
 {
     call_log book;
-    base::time_point t{};
+    base::time_point start{};
     for (int i = 0; i < 5; ++i)
-        CHECK(book.try_begin_call(target::stepik, t + i * 100ms, 0));
+        CHECK(book.try_begin_call(target::stepik, start + i * 100ms, 0));
     CHECK(book.load_of(target::stepik).in_flight == 5);
     CHECK(book.load_of(target::stepik).peak_per_second == 5);
-    CHECK(book.try_begin_call(target::stepik, t + 1250ms, 3)); // 3 in the last second
-    CHECK_FALSE(book.try_begin_call(target::stepik, t + 1260ms, 3));
-    call c;
-    c.path = path_pattern("/api/lessons/1852228");
-    c.status = 200;
-    book.record_finished_call(c);
-    book.record_finished_call(c);
+    CHECK(book.try_begin_call(target::stepik, start + 1250ms, 3)); // 3 in the last second
+    CHECK_FALSE(book.try_begin_call(target::stepik, start + 1260ms, 3));
+    call finished_call;
+    finished_call.path = path_pattern("/api/lessons/1852228");
+    finished_call.status = 200;
+    book.record_finished_call(finished_call);
+    book.record_finished_call(finished_call);
     CHECK(book.load_of(target::stepik).in_flight == 5);
     CHECK(book.load_of(target::stepik).peak_in_flight == 7);
     const call_log::key key{target::stepik, "/api/lessons/{id}", 200, ""};

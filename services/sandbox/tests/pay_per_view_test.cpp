@@ -15,90 +15,92 @@ struct ppv_fixture
     ppv_fixture()
     {
         for (const auto* code : {"VIDEOAAA", "VIDEOBBB"}) {
-            media_item m;
-            m.code = code;
-            m.title = code;
-            p.add_media(m);
+            media_item video;
+            video.code = code;
+            video.title = code;
+            project.add_media(video);
         }
         subscription group;
         group.code = "GROUP001";
         group.kind = subscription_kind::group;
         group.media = {"VIDEOAAA", "VIDEOBBB"};
         group.activation = 2;
-        p.add_subscription(group);
+        project.add_subscription(group);
         subscription single;
         single.code = "SINGLE01";
         single.media = {"VIDEOAAA", "VIDEOBBB"};
-        p.add_subscription(single);
+        project.add_subscription(single);
     }
 
-    base::result<project::added> add_buyer(const std::string& code, const std::string& hash,
+    base::result<sandbox::project::added> add_buyer(const std::string& code, const std::string& hash,
         std::optional<std::string> end = {}, bool reuse = false)
     {
-        buyer_request r;
-        r.subscription = code;
-        r.media = "VIDEOAAA";
-        r.email = "a@example.org";
-        r.hash = hash;
-        r.access_expire = std::move(end);
-        return p.add_buyer(r, now, random, reuse);
+        buyer_request request;
+        request.subscription = code;
+        request.media = "VIDEOAAA";
+        request.email = "a@example.org";
+        request.hash = hash;
+        request.access_expire = std::move(end);
+        return project.add_buyer(request, now, random, reuse);
     }
 
     base::time_point now = base::parse_iso8601("2026-01-02T03:04:05Z").value();
     seeded_random random;
-    project p{"key", "test"};
+    sandbox::project project{"key", "test"};
 };
 
 } // namespace
 
 TEST_CASE("addbuyer is idempotent by subscription and hash")
 {
-    ppv_fixture s;
-    const auto first = s.add_buyer("GROUP001", "123456789", "2026-12-31");
+    ppv_fixture fixture;
+    const auto first = fixture.add_buyer("GROUP001", "123456789", "2026-12-31");
     REQUIRE(first.has_value());
     CHECK(first->is_new);
     CHECK(first->buyer->recovery == 2);
     CHECK(format_moscow_time(first->buyer->expires_at) == "2026-12-31 23:59:59");
-    const auto second = s.add_buyer("GROUP001", "123456789", "2027-01-01 10:00:00");
+    const auto second = fixture.add_buyer("GROUP001", "123456789", "2027-01-01 10:00:00");
     REQUIRE(second.has_value());
     CHECK_FALSE(second->is_new);
     CHECK(second->buyer->created == 1);
     CHECK(second->buyer->refreshed == 1);
     CHECK(format_moscow_time(second->buyer->expires_at) == "2027-01-01 10:00:00");
-    CHECK(s.p.find_subscription("GROUP001")->buyers.size() == 1);
-    CHECK(s.add_buyer("SINGLE01", "123456789")->is_new); // another subscription, another buyer
+    CHECK(fixture.project.find_subscription("GROUP001")->buyers.size() == 1);
+    CHECK(fixture.add_buyer("SINGLE01", "123456789")->is_new); // another subscription, another buyer
 }
 
 TEST_CASE("without a hash each call makes a buyer with nine digits, unless emails are reused")
 {
-    ppv_fixture s;
-    const auto first = s.add_buyer("GROUP001", "");
-    const auto second = s.add_buyer("GROUP001", "");
+    ppv_fixture fixture;
+    const auto first = fixture.add_buyer("GROUP001", "");
+    const auto second = fixture.add_buyer("GROUP001", "");
     CHECK(first->buyer->hash.size() == 9);
     CHECK(first->buyer->hash != second->buyer->hash);
-    const auto third = s.add_buyer("GROUP001", "", {}, true);
+    const auto third = fixture.add_buyer("GROUP001", "", {}, true);
     CHECK(third->buyer->hash == first->buyer->hash);
 }
 
 TEST_CASE(
     "a new hash for an email that is there makes a second buyer, replaces the old hash, or is not taken")
 {
-    ppv_fixture s;
-    REQUIRE(s.add_buyer("GROUP001", "111111111").has_value());
-    buyer_request r;
-    r.subscription = "GROUP001";
-    r.media = "VIDEOAAA";
-    r.email = "a@example.org";
-    r.hash = "222222222";
-    const auto add = [&](project::same_email rule) { return s.p.add_buyer(r, s.now, s.random, false, rule); };
+    ppv_fixture fixture;
+    REQUIRE(fixture.add_buyer("GROUP001", "111111111").has_value());
+    buyer_request request;
+    request.subscription = "GROUP001";
+    request.media = "VIDEOAAA";
+    request.email = "a@example.org";
+    request.hash = "222222222";
+    const auto add = [&](project::same_email rule) {
+        return fixture.project.add_buyer(request, fixture.now, fixture.random, false, rule);
+    };
     const auto tried = [&](const char* hash) {
-        return s.p.check_playback("VIDEOAAA", hash, "", s.now, false);
+        return fixture.project.check_playback("VIDEOAAA", hash, "", fixture.now, false);
     };
     CHECK(add(project::same_email::kept)->buyer->hash == "111111111");
     CHECK(tried("222222222") == playback_result::wrong_code);
     CHECK(add(project::same_email::replaced)->buyer->hash == "222222222");
     CHECK(tried("111111111") == playback_result::wrong_code);
-    r.hash = "333333333";
+    request.hash = "333333333";
     CHECK(add(project::same_email::second)->is_new);
     CHECK(tried("222222222") == playback_result::plays);
     CHECK(tried("333333333") == playback_result::plays);
@@ -106,12 +108,14 @@ TEST_CASE(
 
 TEST_CASE("a deleted buyer is gone for everybody and may come back")
 {
-    ppv_fixture s;
-    REQUIRE(s.add_buyer("GROUP001", "123456789").has_value());
-    REQUIRE(s.p.delete_buyer("GROUP001", "123456789", s.now).has_value());
-    CHECK(s.p.delete_buyer("GROUP001", "123456789", s.now).error().code == ppv_errc::unknown_buyer);
-    CHECK(s.p.check_playback("VIDEOAAA", "123456789", "", s.now, false) == playback_result::wrong_code);
-    const auto back = s.add_buyer("GROUP001", "123456789");
+    ppv_fixture fixture;
+    REQUIRE(fixture.add_buyer("GROUP001", "123456789").has_value());
+    REQUIRE(fixture.project.delete_buyer("GROUP001", "123456789", fixture.now).has_value());
+    CHECK(fixture.project.delete_buyer("GROUP001", "123456789", fixture.now).error().code ==
+          ppv_errc::unknown_buyer);
+    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "", fixture.now, false) ==
+          playback_result::wrong_code);
+    const auto back = fixture.add_buyer("GROUP001", "123456789");
     CHECK(back->is_new);
     CHECK(back->buyer->created == 2);
     CHECK(back->buyer->deleted == 1);
@@ -119,48 +123,52 @@ TEST_CASE("a deleted buyer is gone for everybody and may come back")
 
 TEST_CASE("unknown codes and bad dates are rejected")
 {
-    ppv_fixture s;
-    CHECK(s.add_buyer("NOTTHERE", "1").error().code == ppv_errc::unknown_subscription);
-    CHECK(s.add_buyer("GROUP001", "1", "2026-13-01").error().code == ppv_errc::bad_value);
-    buyer_request r;
-    r.subscription = "GROUP001";
-    r.media = "NOTTHERE";
-    CHECK(s.p.add_buyer(r, s.now, s.random, false).error().code == ppv_errc::unknown_media);
-    r.hash = "1";
-    CHECK(s.p.update_buyer(r, s.now).error().code == ppv_errc::unknown_buyer);
-    CHECK(s.p.find_subscription("GROUP001")->buyers.empty());
+    ppv_fixture fixture;
+    CHECK(fixture.add_buyer("NOTTHERE", "1").error().code == ppv_errc::unknown_subscription);
+    CHECK(fixture.add_buyer("GROUP001", "1", "2026-13-01").error().code == ppv_errc::bad_value);
+    buyer_request request;
+    request.subscription = "GROUP001";
+    request.media = "NOTTHERE";
+    CHECK(fixture.project.add_buyer(request, fixture.now, fixture.random, false).error().code ==
+          ppv_errc::unknown_media);
+    request.hash = "1";
+    CHECK(fixture.project.update_buyer(request, fixture.now).error().code == ppv_errc::unknown_buyer);
+    CHECK(fixture.project.find_subscription("GROUP001")->buyers.empty());
 }
 
 TEST_CASE("a group opens all its videos, a single subscription only the buyer's own")
 {
-    ppv_fixture s;
-    REQUIRE(s.add_buyer("SINGLE01", "111222333").has_value());
-    CHECK(s.p.check_playback("VIDEOAAA", "111222333", "d", s.now, true) == playback_result::plays);
-    CHECK(s.p.check_playback("VIDEOBBB", "111222333", "d", s.now, true) == playback_result::wrong_code);
-    REQUIRE(s.add_buyer("GROUP001", "111222333").has_value());
-    CHECK(s.p.check_playback("VIDEOBBB", "111-222-333", "d", s.now, true) == playback_result::plays);
-    CHECK(s.p.check_playback("VIDEOBBB", "", "d", s.now, true) == playback_result::no_code);
+    ppv_fixture fixture;
+    REQUIRE(fixture.add_buyer("SINGLE01", "111222333").has_value());
+    CHECK(fixture.project.check_playback("VIDEOAAA", "111222333", "d", fixture.now, true) ==
+          playback_result::plays);
+    CHECK(fixture.project.check_playback("VIDEOBBB", "111222333", "d", fixture.now, true) ==
+          playback_result::wrong_code);
+    REQUIRE(fixture.add_buyer("GROUP001", "111222333").has_value());
+    CHECK(fixture.project.check_playback("VIDEOBBB", "111-222-333", "d", fixture.now, true) ==
+          playback_result::plays);
+    CHECK(fixture.project.check_playback("VIDEOBBB", "", "d", fixture.now, true) == playback_result::no_code);
 }
 
 TEST_CASE("each new device spends an activation until none is left, and updatebuyer gives more")
 {
-    ppv_fixture s;
-    REQUIRE(s.add_buyer("GROUP001", "123456789").has_value());
+    ppv_fixture fixture;
+    REQUIRE(fixture.add_buyer("GROUP001", "123456789").has_value());
     const auto watch_on = [&](const char* device) {
-        return s.p.check_playback("VIDEOAAA", "123456789", device, s.now, true);
+        return fixture.project.check_playback("VIDEOAAA", "123456789", device, fixture.now, true);
     };
     CHECK(watch_on("phone") == playback_result::plays);
     CHECK(watch_on("phone") == playback_result::plays);
     CHECK(watch_on("laptop") == playback_result::plays);
     CHECK(watch_on("tablet") == playback_result::no_activation);
-    CHECK(s.p.check_playback("VIDEOAAA", "123456789", "tablet", s.now, false) ==
+    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "tablet", fixture.now, false) ==
           playback_result::no_activation);
     CHECK(watch_on("phone") == playback_result::plays);
     buyer_request more;
     more.subscription = "GROUP001";
     more.hash = "123456789";
     more.activation = 1;
-    const auto updated = s.p.update_buyer(more, s.now);
+    const auto updated = fixture.project.update_buyer(more, fixture.now);
     REQUIRE(updated.has_value());
     CHECK((*updated)->recovery == 1);
     CHECK(watch_on("tablet") == playback_result::plays);
@@ -168,11 +176,13 @@ TEST_CASE("each new device spends an activation until none is left, and updatebu
 
 TEST_CASE("access expires on time, in Moscow time")
 {
-    ppv_fixture s;
-    REQUIRE(s.add_buyer("GROUP001", "123456789", "2026-01-02 07:00:00").has_value()); // 04:00 UTC
-    CHECK(s.p.check_playback("VIDEOAAA", "123456789", "d", s.now, true) == playback_result::plays);
-    CHECK(s.p.check_playback("VIDEOAAA", "123456789", "d", s.now + 56min, true) == playback_result::expired);
-    const auto forever = s.add_buyer("GROUP001", "123456789", "0000-00-00 00:00:00");
+    ppv_fixture fixture;
+    REQUIRE(fixture.add_buyer("GROUP001", "123456789", "2026-01-02 07:00:00").has_value()); // 04:00 UTC
+    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "d", fixture.now, true) ==
+          playback_result::plays);
+    CHECK(fixture.project.check_playback("VIDEOAAA", "123456789", "d", fixture.now + 56min, true) ==
+          playback_result::expired);
+    const auto forever = fixture.add_buyer("GROUP001", "123456789", "0000-00-00 00:00:00");
     CHECK_FALSE(forever->buyer->expires_at.has_value());
 }
 
@@ -204,12 +214,12 @@ TEST_CASE("the sample project has a group and one single subscription per lesson
 {
     const testkit::fake_clock clock;
     world w{clock, sample_data()};
-    const auto* const p = w.find_project("sandbox-key");
-    REQUIRE(p != nullptr);
-    CHECK(p->subscriptions().size() == 54);
-    CHECK(p->media().size() == 51);
-    REQUIRE(p->find_subscription("SBXGROUP") != nullptr);
-    CHECK(p->find_subscription("SBXGROUP")->media.size() == 51);
-    CHECK(p->find_subscription("SBXVIDEO")->media.size() == 51);
-    CHECK(p->find_subscription("S1859688")->media == std::vector<std::string>{"V1859688"});
+    const auto* const project = w.find_project("sandbox-key");
+    REQUIRE(project != nullptr);
+    CHECK(project->subscriptions().size() == 54);
+    CHECK(project->media().size() == 51);
+    REQUIRE(project->find_subscription("SBXGROUP") != nullptr);
+    CHECK(project->find_subscription("SBXGROUP")->media.size() == 51);
+    CHECK(project->find_subscription("SBXVIDEO")->media.size() == 51);
+    CHECK(project->find_subscription("S1859688")->media == std::vector<std::string>{"V1859688"});
 }

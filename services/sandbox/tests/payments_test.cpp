@@ -53,9 +53,9 @@ struct shop_fixture : sandbox_fixture
             {{"Authorization", "Basic " + base::to_base64("100500:live_sandbox-shop-key")},
                 {"Idempotence-Key", key}, {"Content-Type", "application/json"}});
     }
-    std::string create_paid_payment(const json& what = payment_body())
+    std::string create_paid_payment(const json& body = payment_body())
     {
-        const auto id = call_yookassa("POST", "payments", what).value["id"].get<std::string>();
+        const auto id = call_yookassa("POST", "payments", body).value["id"].get<std::string>();
         call_control("POST", "payments/" + id + "/pay");
         return id;
     }
@@ -81,9 +81,9 @@ struct shop_fixture : sandbox_fixture
     std::vector<received_webhook> received;
     int refusals = 0; // this many webhooks get a 500
     http::server hook{loop.get_executor(), {},
-        {{"POST", "/{provider}", [this](http::request& r) -> async::task<http::response> {
-              received.push_back({r.body, r.headers.get("crypto-pay-api-signature").value_or(""),
-                  json::parse(r.body, nullptr, false)});
+        {{"POST", "/{provider}", [this](http::request& request) -> async::task<http::response> {
+              received.push_back({request.body, request.headers.get("crypto-pay-api-signature").value_or(""),
+                  json::parse(request.body, nullptr, false)});
               co_return http::response::text(
                   refusals-- > 0 || received.back().value.is_discarded() ? 500 : 200, "");
           }}}};
@@ -93,30 +93,30 @@ struct shop_fixture : sandbox_fixture
 
 TEST_CASE("a YooKassa idempotency key returns its first response for a day")
 {
-    shop_fixture p;
-    const auto first = p.call_yookassa("POST", "payments", payment_body(), "key-1");
+    shop_fixture sandbox;
+    const auto first = sandbox.call_yookassa("POST", "payments", payment_body(), "key-1");
     CHECK(first.value["status"] == "pending");
-    p.call_control("POST", "payments/" + first.value["id"].get<std::string>() + "/pay");
-    CHECK(p.call_yookassa("POST", "payments", payment_body(), "key-1").body == first.body);
-    const auto other = p.call_yookassa("POST", "payments", payment_body("2.00"), "key-1");
+    sandbox.call_control("POST", "payments/" + first.value["id"].get<std::string>() + "/pay");
+    CHECK(sandbox.call_yookassa("POST", "payments", payment_body(), "key-1").body == first.body);
+    const auto other = sandbox.call_yookassa("POST", "payments", payment_body("2.00"), "key-1");
     CHECK(other.status == 400);
     CHECK(other.value["parameter"] == "Idempotence-Key");
-    CHECK(p.call_yookassa("POST", "payments", payment_body(), "").status == 400);
-    CHECK(p.state.yookassa.payments().size() == 1);
-    p.clock.advance(25h);
-    CHECK(p.call_yookassa("POST", "payments", payment_body("2.00"), "key-1").status == 200);
-    CHECK(p.send("GET", "/yookassa/v3/me").value["code"] == "invalid_credentials");
+    CHECK(sandbox.call_yookassa("POST", "payments", payment_body(), "").status == 400);
+    CHECK(sandbox.state.yookassa.payments().size() == 1);
+    sandbox.clock.advance(25h);
+    CHECK(sandbox.call_yookassa("POST", "payments", payment_body("2.00"), "key-1").status == 200);
+    CHECK(sandbox.send("GET", "/yookassa/v3/me").value["code"] == "invalid_credentials");
 }
 
 TEST_CASE("YooKassa names what is wrong with a receipt")
 {
-    shop_fixture p;
+    shop_fixture sandbox;
     const auto refused = [&](auto change) {
-        auto asked = payment_body();
-        change(asked);
-        const auto got = p.call_yookassa("POST", "payments", asked);
-        CHECK(got.status == 400);
-        return got.value["parameter"].get<std::string>();
+        auto body = payment_body();
+        change(body);
+        const auto response = sandbox.call_yookassa("POST", "payments", body);
+        CHECK(response.status == 400);
+        return response.value["parameter"].get<std::string>();
     };
     CHECK(refused([](json& r) { r.erase("receipt"); }) == "receipt");
     CHECK(refused([](json& r) { r["receipt"] = receipt_for("1499.99"); }) == "receipt.items");
@@ -125,64 +125,67 @@ TEST_CASE("YooKassa names what is wrong with a receipt")
     CHECK(
         refused([](json& r) { r["receipt"]["items"][0].erase("vat_code"); }) == "receipt.items[0].vat_code");
     CHECK(refused([](json& r) { r["amount"]["value"] = "1500.5"; }) == "amount.value");
-    CHECK(p.state.yookassa.payments().empty());
+    CHECK(sandbox.state.yookassa.payments().empty());
 }
 
 TEST_CASE("partial refunds are limited to the amount paid")
 {
-    shop_fixture p;
-    const auto id = p.create_paid_payment();
+    shop_fixture sandbox;
+    const auto id = sandbox.create_paid_payment();
     const auto back = [&](const std::string& sum) {
-        return p.call_yookassa("POST", "refunds",
+        return sandbox.call_yookassa("POST", "refunds",
             {{"payment_id", id}, {"amount", rouble_amount(sum)}, {"receipt", receipt_for(sum)}});
     };
     CHECK(back("500.00").value["status"] == "succeeded");
     CHECK(back("1000.01").value["parameter"] == "amount");
-    p.call_control("POST", "payments/" + id + "/refund", {{"amount", "999.99"}});
+    sandbox.call_control("POST", "payments/" + id + "/refund", {{"amount", "999.99"}});
     CHECK(back("0.01").status == 200);
     CHECK(back("0.01").value["description"] == "Payment is already refunded");
-    CHECK(p.call_yookassa("GET", "payments/" + id).value["refunded_amount"]["value"] == "1500.00");
-    CHECK(p.call_yookassa("GET", "refunds?payment_id=" + id).value["items"].size() == 3);
+    CHECK(sandbox.call_yookassa("GET", "payments/" + id).value["refunded_amount"]["value"] == "1500.00");
+    CHECK(sandbox.call_yookassa("GET", "refunds?payment_id=" + id).value["items"].size() == 3);
 }
 
 TEST_CASE("a second receipt adds up to its settlements, and only its key makes it idempotent")
 {
-    shop_fixture p;
-    const auto id = p.create_paid_payment();
+    shop_fixture sandbox;
+    const auto id = sandbox.create_paid_payment();
     auto second = receipt_for("1500.00");
     second.update({{"type", "payment"}, {"payment_id", id}, {"send", true}});
     second["settlements"].push_back({{"type", "prepayment"}, {"amount", rouble_amount("1400.00")}});
-    CHECK(p.call_yookassa("POST", "receipts", second, "key-1").value["parameter"] == "items");
+    CHECK(sandbox.call_yookassa("POST", "receipts", second, "key-1").value["parameter"] == "items");
     second["settlements"][0]["amount"] = rouble_amount("1500.00");
     for (const auto* key : {"key-2", "key-2", "key-3"})
-        CHECK(p.call_yookassa("POST", "receipts", second, key).value["status"] == "pending");
-    CHECK(p.call_yookassa("GET", "receipts?payment_id=" + id).value["items"].size() == 3);
-    second["payment_id"] = p.call_yookassa("POST", "payments", payment_body()).value["id"];
-    CHECK(p.call_yookassa("POST", "receipts", second, "key-4").value["parameter"] == "payment_id");
+        CHECK(sandbox.call_yookassa("POST", "receipts", second, key).value["status"] == "pending");
+    CHECK(sandbox.call_yookassa("GET", "receipts?payment_id=" + id).value["items"].size() == 3);
+    second["payment_id"] = sandbox.call_yookassa("POST", "payments", payment_body()).value["id"];
+    CHECK(sandbox.call_yookassa("POST", "receipts", second, "key-4").value["parameter"] == "payment_id");
 }
 
 TEST_CASE("unpaid and uncaptured payments expire; lists continue from their cursor")
 {
-    shop_fixture p;
+    shop_fixture sandbox;
     auto later = payment_body();
     later["capture"] = false;
-    const auto unpaid = p.call_yookassa("POST", "payments", payment_body()).value["id"].get<std::string>();
-    const auto held = p.create_paid_payment(later), taken = p.create_paid_payment(later),
-               freed = p.create_paid_payment(later);
-    CHECK(p.call_yookassa("POST", "payments/" + taken + "/capture",
-               {{"amount", rouble_amount("700.00")}, {"receipt", receipt_for("700.00")}})
+    const auto unpaid =
+        sandbox.call_yookassa("POST", "payments", payment_body()).value["id"].get<std::string>();
+    const auto held = sandbox.create_paid_payment(later), taken = sandbox.create_paid_payment(later),
+               freed = sandbox.create_paid_payment(later);
+    CHECK(sandbox
+              .call_yookassa("POST", "payments/" + taken + "/capture",
+                  {{"amount", rouble_amount("700.00")}, {"receipt", receipt_for("700.00")}})
               .value["amount"]["value"] == "700.00");
-    CHECK(p.call_yookassa("POST", "payments/" + freed + "/cancel").value["cancellation_details"]["party"] ==
-          "merchant");
-    p.clock.advance(2h);
-    CHECK(p.call_yookassa("GET", "payments/" + unpaid).value["cancellation_details"]["reason"] ==
+    CHECK(sandbox.call_yookassa("POST", "payments/" + freed + "/cancel")
+              .value["cancellation_details"]["party"] == "merchant");
+    sandbox.clock.advance(2h);
+    CHECK(sandbox.call_yookassa("GET", "payments/" + unpaid).value["cancellation_details"]["reason"] ==
           "expired_on_confirmation");
-    CHECK(p.call_yookassa("GET", "payments/" + held).value["status"] == "waiting_for_capture");
+    CHECK(sandbox.call_yookassa("GET", "payments/" + held).value["status"] == "waiting_for_capture");
 
-    const auto page = p.call_yookassa("GET", "payments?limit=3").value;
+    const auto page = sandbox.call_yookassa("GET", "payments?limit=3").value;
     CHECK(page["items"][0]["id"] == freed);
     const auto rest =
-        p.call_yookassa("GET", "payments?limit=3&cursor=" + page["next_cursor"].get<std::string>()).value;
+        sandbox.call_yookassa("GET", "payments?limit=3&cursor=" + page["next_cursor"].get<std::string>())
+            .value;
     CHECK(rest["items"].size() == 1);
     CHECK(rest["items"][0]["id"] == unpaid);
     CHECK_FALSE(rest.contains("next_cursor"));
@@ -190,82 +193,85 @@ TEST_CASE("unpaid and uncaptured payments expire; lists continue from their curs
 
 TEST_CASE("Crypto Pay takes a call in any form, and names what is wrong")
 {
-    shop_fixture p;
+    shop_fixture sandbox;
     const std::vector<std::pair<std::string, std::string>> token{
         {"Crypto-Pay-API-Token", crypto_pay::crypto_pay_app::first_token}};
     auto form = token;
     form.emplace_back("Content-Type", "application/x-www-form-urlencoded");
     const auto first =
-        p.send("GET", "/crypto-pay/api/createInvoice?asset=USDT&amount=2.60&payload=7", {}, token);
+        sandbox.send("GET", "/crypto-pay/api/createInvoice?asset=USDT&amount=2.60&payload=7", {}, token);
     CHECK(first.value["result"]["amount"] == "2.6");
-    CHECK(p.send("POST", "/crypto-pay/api/createInvoice", "asset=TON&amount=1", form).value["ok"] == true);
-    CHECK(p.call_crypto_pay("getInvoices", {{"invoice_ids", "1,2"}}).value["result"]["items"].size() == 2);
-    CHECK(p.call_crypto_pay("getInvoices", {{"invoice_ids", {1, 2}}}).value["error"]["name"] == "APP_ERROR");
-    CHECK(p.call_crypto_pay("deleteInvoice", {{"invoice_id", 2}}).value["result"] == true);
-    CHECK(p.call_crypto_pay("createInvoice", {{"asset", "DOGE"}, {"amount", "1"}}).value["error"]["name"] ==
-          "UNSUPPORTED_ASSET");
-    CHECK(p.call_crypto_pay("getme").status == 405);
-    CHECK(p.send("GET", "/crypto-pay/api/getMe").status == 401);
+    CHECK(sandbox.send("POST", "/crypto-pay/api/createInvoice", "asset=TON&amount=1", form).value["ok"] ==
+          true);
+    CHECK(sandbox.call_crypto_pay("getInvoices", {{"invoice_ids", "1,2"}}).value["result"]["items"].size() ==
+          2);
+    CHECK(sandbox.call_crypto_pay("getInvoices", {{"invoice_ids", {1, 2}}}).value["error"]["name"] ==
+          "APP_ERROR");
+    CHECK(sandbox.call_crypto_pay("deleteInvoice", {{"invoice_id", 2}}).value["result"] == true);
+    CHECK(sandbox.call_crypto_pay("createInvoice", {{"asset", "DOGE"}, {"amount", "1"}})
+              .value["error"]["name"] == "UNSUPPORTED_ASSET");
+    CHECK(sandbox.call_crypto_pay("getme").status == 405);
+    CHECK(sandbox.send("GET", "/crypto-pay/api/getMe").status == 401);
 
-    const auto user = p.call_control("POST", "telegram/users", {{"first_name", "Ann"}}).value["user"];
+    const auto user = sandbox.call_control("POST", "telegram/users", {{"first_name", "Ann"}}).value["user"];
     const json back{{"user_id", user}, {"asset", "USDT"}, {"amount", "2.6"}, {"spend_id", "refund-7"}};
-    CHECK(p.call_crypto_pay("transfer", back).value["result"]["status"] == "completed");
-    CHECK(p.call_crypto_pay("transfer", back).status == 400);
-    CHECK(p.state.crypto_pay.transfers().size() == 1);
+    CHECK(sandbox.call_crypto_pay("transfer", back).value["result"]["status"] == "completed");
+    CHECK(sandbox.call_crypto_pay("transfer", back).status == 400);
+    CHECK(sandbox.state.crypto_pay.transfers().size() == 1);
 }
 
 TEST_CASE("a payment webhook is retried until it gets 200, with the injected faults")
 {
-    shop_fixture p;
-    p.refusals = 2;
-    const auto id = p.create_paid_payment();
-    p.wait_for_webhooks(3);
-    CHECK(p.received[2].value["event"] == "payment.succeeded");
-    CHECK(p.received[2].value["object"]["id"] == id);
-    CHECK(p.received[2].body == p.received[0].body);
+    shop_fixture sandbox;
+    sandbox.refusals = 2;
+    const auto id = sandbox.create_paid_payment();
+    sandbox.wait_for_webhooks(3);
+    CHECK(sandbox.received[2].value["event"] == "payment.succeeded");
+    CHECK(sandbox.received[2].value["object"]["id"] == id);
+    CHECK(sandbox.received[2].body == sandbox.received[0].body);
 
     const auto with = [&](const std::string& kind) {
-        p.received.clear();
-        const auto set = p.call_control(
+        sandbox.received.clear();
+        const auto set = sandbox.call_control(
             "POST", "faults", {{"target", "yookassa"}, {"kind", "webhook_" + kind}, {"count", 1}});
         REQUIRE(set.status == 201);
     };
     with("doubled");
-    p.create_paid_payment();
-    p.wait_for_webhooks(2);
-    CHECK(p.received[0].body == p.received[1].body);
+    sandbox.create_paid_payment();
+    sandbox.wait_for_webhooks(2);
+    CHECK(sandbox.received[0].body == sandbox.received[1].body);
     with("truncated");
-    p.create_paid_payment();
-    p.wait_for_webhooks(2);
-    CHECK(p.received[1].body.starts_with(p.received[0].body));
+    sandbox.create_paid_payment();
+    sandbox.wait_for_webhooks(2);
+    CHECK(sandbox.received[1].body.starts_with(sandbox.received[0].body));
     with("forged");
-    p.create_paid_payment();
-    p.wait_for_webhooks(2);
-    CHECK((p.received[0].value["object"]["amount"]["value"] == "15000.00" ||
-           p.received[1].value["object"]["amount"]["value"] == "15000.00"));
+    sandbox.create_paid_payment();
+    sandbox.wait_for_webhooks(2);
+    CHECK((sandbox.received[0].value["object"]["amount"]["value"] == "15000.00" ||
+           sandbox.received[1].value["object"]["amount"]["value"] == "15000.00"));
     with("reordered");
-    const auto first = p.create_paid_payment(), second = p.create_paid_payment();
-    p.wait_for_webhooks(2);
-    CHECK(p.received[0].value["object"]["id"] == second);
-    CHECK(p.received[1].value["object"]["id"] == first);
+    const auto first = sandbox.create_paid_payment(), second = sandbox.create_paid_payment();
+    sandbox.wait_for_webhooks(2);
+    CHECK(sandbox.received[0].value["object"]["id"] == second);
+    CHECK(sandbox.received[1].value["object"]["id"] == first);
     with("lost");
-    p.create_paid_payment();
-    const auto last = p.create_paid_payment();
-    p.wait_for_webhooks(1);
-    CHECK(p.received[0].value["object"]["id"] == last);
+    sandbox.create_paid_payment();
+    const auto last = sandbox.create_paid_payment();
+    sandbox.wait_for_webhooks(1);
+    CHECK(sandbox.received[0].value["object"]["id"] == last);
 }
 
 TEST_CASE("Crypto Pay signs webhooks with its app's token")
 {
-    shop_fixture p;
-    p.call_crypto_pay("createInvoice", {{"asset", "USDT"}, {"amount", "2.6"}, {"payload", "order 7"}});
-    p.call_control("POST", "payments/1/pay", {{"twice", true}});
-    p.wait_for_webhooks(2);
-    const auto& webhook = p.received[0];
+    shop_fixture sandbox;
+    sandbox.call_crypto_pay("createInvoice", {{"asset", "USDT"}, {"amount", "2.6"}, {"payload", "order 7"}});
+    sandbox.call_control("POST", "payments/1/pay", {{"twice", true}});
+    sandbox.wait_for_webhooks(2);
+    const auto& webhook = sandbox.received[0];
     CHECK(webhook.value["payload"]["payload"] == "order 7");
     const auto key = base::sha256(crypto_pay::crypto_pay_app::first_token);
     CHECK(webhook.signature == base::to_hex(base::hmac_sha256(key, webhook.body)));
-    p.call_control("POST", "payments/1/forge");
-    p.wait_for_webhooks(3);
-    CHECK(p.received[2].signature != base::to_hex(base::hmac_sha256(key, p.received[2].body)));
+    sandbox.call_control("POST", "payments/1/forge");
+    sandbox.wait_for_webhooks(3);
+    CHECK(sandbox.received[2].signature != base::to_hex(base::hmac_sha256(key, sandbox.received[2].body)));
 }

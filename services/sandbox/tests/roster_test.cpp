@@ -32,9 +32,9 @@ struct roster_fixture : sandbox_fixture
                 return out;
         }
     }
-    test_response update_student(std::int64_t user, const json& what)
+    test_response update_student(std::int64_t user, const json& changes)
     {
-        return call_control("PUT", "students/" + std::to_string(user), what);
+        return call_control("PUT", "students/" + std::to_string(user), changes);
     }
     json learners_count()
     {

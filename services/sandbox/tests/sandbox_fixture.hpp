@@ -73,15 +73,15 @@ public:
     async::task<test_response> send_async(http::client_request request)
     {
         test_response out;
-        auto got = co_await client_.send(std::move(request));
-        if (!got) {
-            out.error = got.error();
+        auto response = co_await client_.send(std::move(request));
+        if (!response) {
+            out.error = response.error();
             co_return out;
         }
         out.arrived = true;
-        out.status = got->status;
-        out.headers = got->headers;
-        out.body = std::move(got->body);
+        out.status = response->status;
+        out.headers = response->headers;
+        out.body = std::move(response->body);
         out.value = json::parse(out.body, nullptr, false);
         co_return out;
     }
@@ -95,14 +95,14 @@ public:
     std::string stepik_access_token(
         const std::string& client = "sandbox-client", const std::string& secret = "sandbox-secret")
     {
-        auto& known = tokens_[client];
-        if (known.empty())
-            known = send("POST", "/oauth2/token/",
+        auto& cached = tokens_[client];
+        if (cached.empty())
+            cached = send("POST", "/oauth2/token/",
                 "grant_type=client_credentials&client_id=" + client + "&client_secret=" + secret,
                 {{"Content-Type", "application/x-www-form-urlencoded"}})
-                        .value["access_token"]
-                        .get<std::string>();
-        return known;
+                         .value["access_token"]
+                         .get<std::string>();
+        return cached;
     }
 
     // Boomstream as our client calls it: POST, JSON, Bearer, ver 1.2.
@@ -124,17 +124,17 @@ public:
         return send("POST", bot_method_path(method), body.dump(), {{"Content-Type", "application/json"}});
     }
 
-    test_response call_control(const std::string& method, const std::string& what, const json& body = nullptr)
+    test_response call_control(const std::string& method, const std::string& path, const json& body = nullptr)
     {
-        return send(method, "/control/" + what, body.is_null() ? std::string() : body.dump());
+        return send(method, "/control/" + path, body.is_null() ? std::string() : body.dump());
     }
 
-    std::vector<std::int64_t> add_students(int count, json more = json::object())
+    std::vector<std::int64_t> add_students(int count, json extra_fields = json::object())
     {
-        more["count"] = count;
+        extra_fields["count"] = count;
         std::vector<std::int64_t> out;
-        const auto made = call_control("POST", "students", more);
-        for (const auto& s : made.value.at("students"))
+        const auto created = call_control("POST", "students", extra_fields);
+        for (const auto& s : created.value.at("students"))
             out.push_back(s["user"].get<std::int64_t>());
         return out;
     }

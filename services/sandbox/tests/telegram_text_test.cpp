@@ -8,12 +8,12 @@ using namespace coursegate::sandbox;
 namespace {
 
 // "bold 0+4, text_link 5+2 https://a.b"
-std::string describe_entities(const telegram::text& t)
+std::string describe_entities(const telegram::text& text)
 {
     std::string out;
-    for (const auto& e : t.entities)
+    for (const auto& e : text.entities)
         out += (out.empty() ? "" : ", ") + e.type + " " + std::to_string(e.offset) + "+" +
-               std::to_string(e.length) + (e.about.empty() ? "" : " " + e.about);
+               std::to_string(e.length) + (e.argument.empty() ? "" : " " + e.argument);
     return out;
 }
 
@@ -22,8 +22,8 @@ std::string html_parse_error(const std::string& html)
     try {
         telegram::parse_html(html);
     }
-    catch (const telegram::api_error& why) {
-        return std::string(why.what()).substr(std::string("Bad Request: can't parse entities: ").size());
+    catch (const telegram::api_error& error) {
+        return std::string(error.what()).substr(std::string("Bad Request: can't parse entities: ").size());
     }
     return "none";
 }

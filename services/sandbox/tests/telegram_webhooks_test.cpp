@@ -26,22 +26,22 @@ struct webhook_fixture : sandbox_fixture
         testkit::run(loop, [this]() -> async::task<void> { co_await hook.stop(); });
     }
 
-    test_response set_webhook(json more = json::object())
+    test_response set_webhook(json extra_fields = json::object())
     {
         clock.advance(1s);
-        more["url"] = "http://127.0.0.1:" + std::to_string(hook.port()) + "/hook";
-        return call_bot("setWebhook", more);
+        extra_fields["url"] = "http://127.0.0.1:" + std::to_string(hook.port()) + "/hook";
+        return call_bot("setWebhook", extra_fields);
     }
-    void send_as_user(std::int64_t who, const std::string& text)
+    void send_as_user(std::int64_t user_id, const std::string& text)
     {
-        call_control("POST", "telegram/send", {{"user", who}, {"text", text}});
+        call_control("POST", "telegram/send", {{"user", user_id}, {"text", text}});
     }
     // The texts received by then, in order.
     std::vector<std::string> wait_for_texts(std::size_t count)
     {
         const auto enough = [&] { return received.size() >= count; };
-        const bool came = testkit::run(loop, [&] { return testkit::eventually_async(5s, enough); });
-        CHECK(came);
+        const bool has_arrived = testkit::run(loop, [&] { return testkit::eventually_async(5s, enough); });
+        CHECK(has_arrived);
         std::vector<std::string> out;
         for (const auto& u : received)
             out.push_back(u["message"]["text"]);
@@ -57,10 +57,10 @@ struct webhook_fixture : sandbox_fixture
         return http::response::text(200, "");
     };
 
-    async::task<http::response> receive_update(const http::request& r)
+    async::task<http::response> receive_update(const http::request& request)
     {
-        secret = r.headers.get("X-Telegram-Bot-Api-Secret-Token").value_or("");
-        received.push_back(json::parse(r.body));
+        secret = request.headers.get("X-Telegram-Bot-Api-Secret-Token").value_or("");
+        received.push_back(json::parse(request.body));
         auto out = reply(received.back());
         if (silent-- > 0) {
             const bool is_end = co_await end.wait_for(1h);
@@ -68,8 +68,8 @@ struct webhook_fixture : sandbox_fixture
         }
         co_return out;
     }
-    http::server hook{
-        loop.get_executor(), {}, {{"POST", "/hook", [this](http::request& r) { return receive_update(r); }}}};
+    http::server hook{loop.get_executor(), {},
+        {{"POST", "/hook", [this](http::request& request) { return receive_update(request); }}}};
 };
 
 using strings = std::vector<std::string>;
@@ -78,76 +78,78 @@ using strings = std::vector<std::string>;
 
 TEST_CASE("a webhook gets what was waiting and what comes, with its secret, once")
 {
-    webhook_fixture p;
-    p.send_as_user(ann, "before");
-    CHECK(p.set_webhook({{"secret_token", "s-1"}}).value["description"] == "Webhook was set");
-    CHECK(p.wait_for_texts(1) == strings{"before"});
-    p.send_as_user(ann, "after");
-    CHECK(p.wait_for_texts(2) == strings{"before", "after"});
-    CHECK(p.secret == "s-1");
-    CHECK(p.webhook_info()["pending_update_count"] == 0);
-    CHECK(p.set_webhook({{"secret_token", "s-1"}}).value["description"] == "Webhook is already set");
+    webhook_fixture sandbox;
+    sandbox.send_as_user(ann, "before");
+    CHECK(sandbox.set_webhook({{"secret_token", "s-1"}}).value["description"] == "Webhook was set");
+    CHECK(sandbox.wait_for_texts(1) == strings{"before"});
+    sandbox.send_as_user(ann, "after");
+    CHECK(sandbox.wait_for_texts(2) == strings{"before", "after"});
+    CHECK(sandbox.secret == "s-1");
+    CHECK(sandbox.webhook_info()["pending_update_count"] == 0);
+    CHECK(sandbox.set_webhook({{"secret_token", "s-1"}}).value["description"] == "Webhook is already set");
 
     // A response may be a call.
-    p.reply = [](const json& u) {
-        return http::response::json(200,
-            json{{"method", "sendMessage"}, {"chat_id", u["message"]["chat"]["id"]}, {"text", "I heard"}});
+    sandbox.reply = [](const json& update) {
+        return http::response::json(
+            200, json{{"method", "sendMessage"}, {"chat_id", update["message"]["chat"]["id"]},
+                     {"text", "I heard"}});
     };
-    p.send_as_user(ann, "hear?");
-    p.wait_for_texts(3);
-    const auto answered = [&] { return !p.state.messenger.ledger.empty(); };
-    CHECK(testkit::run(p.loop, [&] { return testkit::eventually_async(5s, answered); }));
-    CHECK(p.state.messenger.ledger[0].text == "I heard");
+    sandbox.send_as_user(ann, "hear?");
+    sandbox.wait_for_texts(3);
+    const auto answered = [&] { return !sandbox.state.messenger.ledger.empty(); };
+    CHECK(testkit::run(sandbox.loop, [&] { return testkit::eventually_async(5s, answered); }));
+    CHECK(sandbox.state.messenger.ledger[0].text == "I heard");
 
-    CHECK(p.call_bot("deleteWebhook").value["description"] == "Webhook was deleted");
-    CHECK(p.call_bot("deleteWebhook").value["description"] == "Webhook is already deleted");
-    p.send_as_user(ann, "polled");
-    CHECK(p.call_bot("getUpdates").value["result"][0]["message"]["text"] == "polled");
+    CHECK(sandbox.call_bot("deleteWebhook").value["description"] == "Webhook was deleted");
+    CHECK(sandbox.call_bot("deleteWebhook").value["description"] == "Webhook is already deleted");
+    sandbox.send_as_user(ann, "polled");
+    CHECK(sandbox.call_bot("getUpdates").value["result"][0]["message"]["text"] == "polled");
 }
 
 TEST_CASE("a failing webhook receives an update again, and holds up only that chat")
 {
-    webhook_fixture p;
+    webhook_fixture sandbox;
     int failures = 3;
-    p.reply = [&](const json& u) {
-        const bool fails = u["message"]["text"] == "first" && failures-- > 0;
+    sandbox.reply = [&](const json& update) {
+        const bool fails = update["message"]["text"] == "first" && failures-- > 0;
         return http::response::text(fails ? 500 : 200, "");
     };
-    p.set_webhook();
+    sandbox.set_webhook();
     const auto began = std::chrono::steady_clock::now();
-    p.send_as_user(ann, "first");
-    p.send_as_user(ann, "second");
-    p.send_as_user(bob, "other");
-    const auto received = p.wait_for_texts(6); // again at once, then after 2 and 4 seconds (of a hundredth)
+    sandbox.send_as_user(ann, "first");
+    sandbox.send_as_user(ann, "second");
+    sandbox.send_as_user(bob, "other");
+    const auto received =
+        sandbox.wait_for_texts(6); // again at once, then after 2 and 4 seconds (of a hundredth)
     CHECK(std::chrono::steady_clock::now() - began >= 60ms);
     CHECK(std::ranges::count(received, "first") == 4);
     CHECK(received.back() == "second");
     CHECK(std::ranges::find(received, "other") != received.end());
-    CHECK(p.webhook_info()["last_error_message"] == "Wrong response from the webhook: 500");
+    CHECK(sandbox.webhook_info()["last_error_message"] == "Wrong response from the webhook: 500");
 }
 
 TEST_CASE("a webhook that times out after a minute receives the update again")
 {
-    webhook_fixture p;
-    p.call_control("PUT", "settings", {{"telegram_time_scale", 600}});
-    p.silent = 1;
-    p.set_webhook();
-    p.send_as_user(ann, "hello?");
-    CHECK(p.wait_for_texts(2) == strings{"hello?", "hello?"});
+    webhook_fixture sandbox;
+    sandbox.call_control("PUT", "settings", {{"telegram_time_scale", 600}});
+    sandbox.silent = 1;
+    sandbox.set_webhook();
+    sandbox.send_as_user(ann, "hello?");
+    CHECK(sandbox.wait_for_texts(2) == strings{"hello?", "hello?"});
 }
 
 TEST_CASE("a webhook that is gone for 23 hours is disabled")
 {
-    webhook_fixture p;
-    p.reply = [](const json&) { return http::response::text(410, ""); };
-    p.set_webhook();
-    p.send_as_user(ann, "anybody?");
-    p.wait_for_texts(2);
-    CHECK(p.webhook_info()["url"] != "");
-    p.clock.advance(23h);
+    webhook_fixture sandbox;
+    sandbox.reply = [](const json&) { return http::response::text(410, ""); };
+    sandbox.set_webhook();
+    sandbox.send_as_user(ann, "anybody?");
+    sandbox.wait_for_texts(2);
+    CHECK(sandbox.webhook_info()["url"] != "");
+    sandbox.clock.advance(23h);
     const auto is_given_up = [&] {
-        return !p.state.messenger.find_bot(telegram::messenger::first_bot)->webhook;
+        return !sandbox.state.messenger.find_bot(telegram::messenger::first_bot)->webhook;
     };
-    CHECK(testkit::run(p.loop, [&] { return testkit::eventually_async(5s, is_given_up); }));
-    CHECK(p.call_bot("getUpdates").value["result"].size() == 1); // an hour is left to poll it
+    CHECK(testkit::run(sandbox.loop, [&] { return testkit::eventually_async(5s, is_given_up); }));
+    CHECK(sandbox.call_bot("getUpdates").value["result"].size() == 1); // an hour is left to poll it
 }

@@ -94,13 +94,13 @@ std::optional<probed_input> parse_ffprobe_output(const concat_input& input, cons
                                  !input.summary.audio_changes;
         }
     for (const auto& packet : probe["packets"]) {
-        const double at =
+        const double seconds =
             parse_decimal_field(packet, "dts_time") - parse_decimal_field(probe["format"], "start_time");
         if (out.size.width > 0 && packet.value("codec_type", "") == "video" &&
             packet.value("flags", "").starts_with('K') &&
-            (input.part.begins == 0 || at >= input.part.begins) && at < input.part.ends)
+            (input.part.begins == 0 || seconds >= input.part.begins) && seconds < input.part.ends)
         {
-            out.part.begins = input.part.begins == 0 ? 0 : at - 0.002; // the times are rounded
+            out.part.begins = input.part.begins == 0 ? 0 : seconds - 0.002; // the times are rounded
             return out;
         }
     }
@@ -118,9 +118,9 @@ ffmpeg_command ffprobe_command(const concat_input& input)
         .add_input(input.file);
 }
 
-bool matches_video_format(const probed_input& input, const probed_input& lead)
+bool matches_video_format(const probed_input& input, const probed_input& reference)
 {
-    return input.can_copy_video && input.size == lead.size;
+    return input.can_copy_video && input.size == reference.size;
 }
 
 // The format of the whole recording: that of the largest input, as far as browsers play it.
@@ -139,7 +139,7 @@ probed_input choose_output_format(const std::vector<probed_input>& all)
 // Each input becomes MPEG-TS first: ffmpeg's concat matches streams by their order, which differs between segments,
 // and trusts the declared length of a truncated segment.
 ffmpeg_command normalize_command(
-    const probed_input& input, const probed_input& lead, const std::filesystem::path& to)
+    const probed_input& input, const probed_input& reference, const std::filesystem::path& destination)
 {
     ffmpeg_command line;
     line.add_options("ffmpeg -nostdin -v error -y -filter_threads 1").add_input(input.file);
@@ -149,17 +149,18 @@ ffmpeg_command normalize_command(
         line.add_options(fmt::format("-ss {:.3f}", input.part.begins));
     line.add_options(fmt::format("-to {:.3f}", input.part.ends));
     line.add_options(
-        matches_video_format(input, lead)
+        matches_video_format(input, reference)
             ? "-c:v copy"
             : fmt::format("-vf scale={0}:{1}:force_original_aspect_ratio=decrease:force_divisible_by=2,"
                           "pad={0}:{1}:-1:-1,setsar=1,fps=30 -c:v libx264 -preset veryfast -pix_fmt yuv420p "
                           "-bf 0 -g 60 -threads 2",
-                  lead.size.width, lead.size.height));
-    const bool fits_sound =
-        input.can_copy_audio && input.sample_rate == lead.sample_rate && input.channels == lead.channels;
-    line.add_options(
-        fits_sound ? "-c:a copy" : fmt::format("-c:a aac -ar {} -ac {}", lead.sample_rate, lead.channels));
-    return line.add_options("-map_metadata -1 -f mpegts").add_path(to);
+                  reference.size.width, reference.size.height));
+    const bool is_audio_compatible = input.can_copy_audio && input.sample_rate == reference.sample_rate &&
+                                     input.channels == reference.channels;
+    line.add_options(is_audio_compatible
+                         ? "-c:a copy"
+                         : fmt::format("-c:a aac -ar {} -ac {}", reference.sample_rate, reference.channels));
+    return line.add_options("-map_metadata -1 -f mpegts").add_path(destination);
 }
 
 ffmpeg_command concat_command(const std::filesystem::path& list, const std::string& stem)
@@ -199,9 +200,9 @@ bool ran_out_of_disk(const process_result& run)
 // ffmpeg may still end with 0.
 bool ran_out_of_resources(const process_result& run)
 {
-    const auto says = [&](const char* text) { return run.errors.find(text) != std::string::npos; };
-    return run.status == 128 + SIGKILL || ran_out_of_disk(run) || says("Cannot allocate memory") ||
-           says("get_buffer() failed") || says("malloc of size");
+    const auto errors_contain = [&](const char* text) { return run.errors.find(text) != std::string::npos; };
+    return run.status == 128 + SIGKILL || ran_out_of_disk(run) || errors_contain("Cannot allocate memory") ||
+           errors_contain("get_buffer() failed") || errors_contain("malloc of size");
 }
 
 concat_result concat_failure(const process_result& run)
@@ -234,7 +235,7 @@ struct join_attempt
 };
 
 async::task<join_attempt> check_recording(
-    concat_result made, std::string stem, frame_size size, double min_seconds)
+    concat_result result, std::string stem, frame_size size, double min_seconds)
 {
     const concat_input joined{stem + ".mp4", {0, 1e6}, std::filesystem::file_size(stem + ".mp4")};
     // The playlist's length proves nothing: it also counts frames that ffmpeg has squeezed into one instant.
@@ -243,14 +244,14 @@ async::task<join_attempt> check_recording(
     const double seconds = probed ? std::max(0.0, probed->summary.video_seconds) : 0;
     const auto run = co_await run_ffmpeg_command(list_keyframes_command(stem), joined.bytes);
     if (seconds < min_seconds)
-        made.detail =
+        result.detail =
             fmt::format("the recording has {:.0f} s instead of at least {:.0f} s", seconds, min_seconds);
     else if (!run.is_ok() || !run.errors.empty() || !are_keyframes_uniform(run.output, size))
-        made.detail = "the recording does not decode in one format: " + run.errors;
+        result.detail = "the recording does not decode in one format: " + run.errors;
     else
-        co_return join_attempt{made};
-    made.problem = "broken";
-    co_return join_attempt{made, true};
+        co_return join_attempt{result};
+    result.problem = "broken";
+    co_return join_attempt{result, true};
 }
 
 async::task<join_attempt> join_and_check(
@@ -260,11 +261,11 @@ async::task<join_attempt> join_and_check(
     std::string listed;
     std::uintmax_t bytes = 0;
     double min_seconds = 0;
-    const auto lead = choose_output_format(inputs);
+    const auto reference = choose_output_format(inputs);
     for (const auto& input : inputs) {
         const auto name = fmt::format("part{}.ts", &input - inputs.data());
         const auto run = co_await run_ffmpeg_command(
-            normalize_command(input, lead, stem.parent_path() / name), input.bytes);
+            normalize_command(input, reference, stem.parent_path() / name), input.bytes);
         const bool may_skip = skips_failures && input.file.extension() != ".mp4";
         if (ran_out_of_resources(run) || !(run.is_ok() || may_skip))
             co_return join_attempt{concat_failure(run)};
@@ -275,7 +276,7 @@ async::task<join_attempt> join_and_check(
         listed += "file " + name + "\n";
         bytes += input.bytes;
         min_seconds += std::max(0.0, input.summary.video_seconds - max_lost_seconds_per_part);
-        out.reencoded_segment_count += matches_video_format(input, lead) ? 0 : 1;
+        out.reencoded_segment_count += matches_video_format(input, reference) ? 0 : 1;
     }
     const auto list = stem.parent_path() / "list.txt";
     if (listed.empty() || !(std::ofstream(list) << listed << std::flush)) {
@@ -286,7 +287,7 @@ async::task<join_attempt> join_and_check(
     out.seconds = playlist_seconds(stem.string() + ".m3u8");
     if (!run.is_ok() || ran_out_of_resources(run) || out.seconds == 0)
         co_return join_attempt{concat_failure(run)};
-    co_return co_await check_recording(out, stem.string(), lead.size, min_seconds);
+    co_return co_await check_recording(out, stem.string(), reference.size, min_seconds);
 }
 
 } // namespace

@@ -10,6 +10,6 @@ namespace coursegate::stage {
 
 // The value of `header` for box-office's event_header.part.html, which names the tabs.
 nlohmann::json event_header_data(
-    const context& ctx, const visitor& who, const stream& stream, const char* tab);
+    const context& ctx, const visitor& viewer, const stream& stream, const char* tab);
 
 } // namespace coursegate::stage

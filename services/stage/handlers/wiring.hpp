@@ -21,9 +21,9 @@ struct wiring
     std::vector<std::shared_ptr<async::component>>
         workers{}; // starts before both servers, and stops after them
 
-    void add(const std::vector<site::inner_route>& more)
+    void add(const std::vector<site::inner_route>& new_routes)
     {
-        routes.insert(routes.end(), more.begin(), more.end());
+        routes.insert(routes.end(), new_routes.begin(), new_routes.end());
     }
 };
 

@@ -19,17 +19,17 @@ struct watched_encoder
     std::string keyframes; // a character for each reading: the interval, or '?'
     std::string speeds;    // 's' for slow, or '.'
 
-    void add(double seconds, double took, bool follows_break = false)
+    void add(double seconds, double elapsed, bool follows_break = false)
     {
         playlist.push_back({clock_ms, seconds, follows_break});
-        clock_ms += static_cast<std::int64_t>(took * 1000);
+        clock_ms += static_cast<std::int64_t>(elapsed * 1000);
         if (playlist.size() > 8)
             playlist.erase(playlist.begin());
     }
 
     void read()
     {
-        timing = judge_timing(timing, playlist);
+        timing = assess_timing(timing, playlist);
         keyframes += timing.keyframe_seconds ? static_cast<char>('0' + *timing.keyframe_seconds + 0.5) : '?';
         speeds += timing.is_slow ? 's' : '.';
     }
@@ -85,16 +85,16 @@ TEST_CASE("hiccups, breaks and missed readings raise no alarm", "[studio]")
     encoder.send(whole_seconds(3));
     SECTION("the network stands still, and the video catches up")
     {
-        for (const double took : {4.0, 0.01, 0.01, 0.01}) {
-            encoder.add(1, took);
+        for (const double elapsed : {4.0, 0.01, 0.01, 0.01}) {
+            encoder.add(1, elapsed);
             encoder.read();
             encoder.read();
         }
     }
     SECTION("the origin cuts several segments within a millisecond")
     {
-        for (const double took : {4.0, 0.0, 0.0, 0.0, 1.0})
-            encoder.add(1, took);
+        for (const double elapsed : {4.0, 0.0, 0.0, 0.0, 1.0})
+            encoder.add(1, elapsed);
     }
     SECTION("an encoder has reconnected")
     {

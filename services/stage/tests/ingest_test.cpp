@@ -23,8 +23,8 @@ std::string with_length(const std::string& text)
 std::string chunks_of(char type, const std::string& body, std::size_t chunk_size = 128)
 {
     auto out = "\3\0\0\0\0"s + with_length(body).substr(0, 2) + type + "\0\0\0\0"s;
-    for (std::size_t at = 0; at < body.size(); at += chunk_size)
-        out += (at == 0 ? "" : "\xc3") + body.substr(at, chunk_size);
+    for (std::size_t offset = 0; offset < body.size(); offset += chunk_size)
+        out += (offset == 0 ? "" : "\xc3") + body.substr(offset, chunk_size);
     return out;
 }
 
@@ -54,8 +54,8 @@ TEST_CASE("the stream key is found however an encoder splits its commands", "[in
         for (const std::size_t step : {1U, 7U, 20'000U}) {
             rtmp_preamble preamble;
             std::string responses;
-            for (std::size_t at = 0; at < sent.size(); at += step)
-                responses += preamble.respond_to(sent.substr(at, step));
+            for (std::size_t offset = 0; offset < sent.size(); offset += step)
+                responses += preamble.respond_to(sent.substr(offset, step));
             CHECK(preamble.key().value().secret == sample_secret);
             CHECK(preamble.received() == sent);
             CHECK(preamble.answered_commands() == 2);
@@ -84,8 +84,8 @@ TEST_CASE("hostile RTMP is refused before the stream key is checked", "[ingest]"
         {connect + command_chunks("publish", "../x?key=" + sample_secret), "the stream key is malformed"},
         {connect + command_chunks("publish", sample_key.substr(0, 72) + "\n"), "the stream key is malformed"},
     };
-    for (const auto& one : cases)
-        CHECK_THROWS_WITH(rtmp_preamble().respond_to(one.first), one.second);
+    for (const auto& test_case : cases)
+        CHECK_THROWS_WITH(rtmp_preamble().respond_to(test_case.first), test_case.second);
     CHECK_THROWS_AS(rtmp_handshake_response("GET / HTTP/1.1"), rtmp_error);
 }
 

@@ -12,10 +12,10 @@ TEST_CASE("origin statistics list each publisher and ignore implausible encoder 
         "<width>1280</width><height>99999999999</height><frame_rate>1000</frame_rate></video><audio><codec>AAC</codec>"
         "</audio></meta><publishing/></stream><stream><name>b</name><client><id>8</id></client></stream></rtmp>");
     REQUIRE(all.value().size() == 1);
-    const auto& one = all->front();
-    CHECK((one.name == "a" && one.client_id == 7 && one.kbit_per_second == 1000));
-    CHECK((one.width == 1280 && one.height == 0 && one.frame_rate == 0));
-    CHECK((one.video_codec.empty() && one.audio_codec == "AAC"));
+    const auto& publisher = all->front();
+    CHECK((publisher.name == "a" && publisher.client_id == 7 && publisher.kbit_per_second == 1000));
+    CHECK((publisher.width == 1280 && publisher.height == 0 && publisher.frame_rate == 0));
+    CHECK((publisher.video_codec.empty() && publisher.audio_codec == "AAC"));
     CHECK_FALSE(parse_publishers("<html>Welcome to nginx!</html>"));
 }
 

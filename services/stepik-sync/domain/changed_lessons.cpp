@@ -21,7 +21,7 @@ newer_lessons lessons_changed_since(const std::vector<step_result>& row,
     newer_lessons changed;
     if (lessons.empty())
         return changed;
-    std::map<std::int64_t, std::set<std::int64_t>> unsure;
+    std::map<std::int64_t, std::set<std::int64_t>> uncertain_steps;
     std::set<std::int64_t> unreadable;
     for (const auto& step : unpassed_steps(row)) {
         const auto found = lessons.find(step.lesson_id);
@@ -30,17 +30,17 @@ newer_lessons lessons_changed_since(const std::vector<step_result>& row,
         const auto& lesson = found->second;
         if (step.step_id == 0)
             unreadable.insert(step.lesson_id);
-        else if (lesson.tasks.contains(step.step_id) || lesson.others.contains(step.step_id))
+        else if (lesson.tasks.contains(step.step_id) || lesson.other_steps.contains(step.step_id))
             continue;
-        else if (lesson.gone.contains(step.step_id) || (listed_at && lesson.read_at > listed_at))
+        else if (lesson.removed_steps.contains(step.step_id) || (listed_at && lesson.read_at > listed_at))
             changed[step.lesson_id].tasks = lesson.tasks;
         else {
-            changed[step.lesson_id].is_unsure = true;
-            unsure[step.lesson_id].insert(step.step_id);
+            changed[step.lesson_id].is_uncertain = true;
+            uncertain_steps[step.lesson_id].insert(step.step_id);
         }
     }
     // A step that may be new counts as a task until we know.
-    for (auto& [lesson, steps] : unsure)
+    for (auto& [lesson, steps] : uncertain_steps)
         if (auto& tasks = changed[lesson].tasks)
             tasks->merge(steps);
     // An entry without an id could be any step, so the row alone decides, as usual.

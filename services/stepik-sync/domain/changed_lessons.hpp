@@ -13,9 +13,9 @@ namespace coursegate::stepik_sync {
 // A lesson's steps, as the last sync of the structure has them.
 struct lesson_steps
 {
-    std::set<std::int64_t> tasks;  // that can be passed
-    std::set<std::int64_t> others; // theory, and steps that no student's grades list
-    std::set<std::int64_t> gone;
+    std::set<std::int64_t> tasks;       // that can be passed
+    std::set<std::int64_t> other_steps; // theory, and steps that no student's grades list
+    std::set<std::int64_t> removed_steps;
     std::optional<base::time_point> read_at; // start of the sync
 };
 

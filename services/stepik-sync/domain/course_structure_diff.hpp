@@ -56,7 +56,7 @@ struct course_structure
 // deleted.
 struct structure_snapshot
 {
-    course_structure read;
+    course_structure structure;
     std::set<std::int64_t> skipped_modules; // listed by the course but unreadable: the stored data stays
     bool units_incomplete = false;          // some unit was unreadable: no lesson can be called vanished
 };
@@ -107,7 +107,7 @@ struct structure_change
 };
 
 // `seen_in_grades`: steps that rows of the gradebook list; they are gradable whatever their block type says.
-structure_change diff_structure(const known_structure& known, const structure_snapshot& reading,
+structure_change diff_structure(const known_structure& stored_structure, const structure_snapshot& snapshot,
     const std::set<std::int64_t>& seen_in_grades);
 
 } // namespace coursegate::stepik_sync

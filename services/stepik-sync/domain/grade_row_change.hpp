@@ -32,6 +32,6 @@ enum class row_change
     older,     // a newer sync is already stored: ignore this sync
 };
 
-row_change classify_row_change(const grade_row& row, const known_row* known, base::time_point read_at);
+row_change classify_row_change(const grade_row& row, const known_row* stored_row, base::time_point read_at);
 
 } // namespace coursegate::stepik_sync

@@ -61,21 +61,21 @@ bool count_unlisted_recent_tasks(lesson_results results, const recent_steps& rec
 
 // The upper end of the interval in which the pass happened: this sync, or the student's last activity when that lies
 // inside the interval.
-base::time_point pass_time_upper_bound(const read_context& reading)
+base::time_point pass_time_upper_bound(const read_context& context)
 {
-    if (!reading.last_viewed || *reading.last_viewed >= reading.read_at)
-        return reading.read_at;
-    if (reading.previous && *reading.last_viewed <= *reading.previous)
-        return reading.read_at; // a new pass without new activity: the grades were late
-    return *reading.last_viewed;
+    if (!context.last_viewed || *context.last_viewed >= context.read_at)
+        return context.read_at;
+    if (context.previous && *context.last_viewed <= *context.previous)
+        return context.read_at; // a new pass without new activity: the grades were late
+    return *context.last_viewed;
 }
 
-void set_pass_times(const read_context& reading, lesson_state& state)
+void set_pass_times(const read_context& context, lesson_state& state)
 {
-    state.earliest_passed_at = reading.previous;
-    state.latest_passed_at = pass_time_upper_bound(reading);
-    state.seen_at = reading.read_at;
-    state.backfill = reading.backfill;
+    state.earliest_passed_at = context.previous;
+    state.latest_passed_at = pass_time_upper_bound(context);
+    state.seen_at = context.read_at;
+    state.backfill = context.backfill;
 }
 
 void keep_pass_times(const lesson_state& stored, lesson_state& state)
@@ -87,7 +87,7 @@ void keep_pass_times(const lesson_state& stored, lesson_state& state)
 }
 
 void record_tried_tasks(
-    lesson_results results, const lesson_state& stored, const read_context& reading, lesson_state& state)
+    lesson_results results, const lesson_state& stored, const read_context& context, lesson_state& state)
 {
     for (const auto task : state.missing_steps) {
         const auto* const result = find_step_result(results, task);
@@ -100,7 +100,7 @@ void record_tried_tasks(
     }
     const auto in_review = std::ssize(state.steps_in_review);
     if (in_review > 0 && in_review == state.steps_total - state.steps_passed)
-        state.in_review_since = stored.in_review_since.value_or(reading.read_at);
+        state.in_review_since = stored.in_review_since.value_or(context.read_at);
 }
 
 struct lesson_decision
@@ -110,9 +110,9 @@ struct lesson_decision
 };
 
 lesson_decision evaluate_lesson(lesson_results results, const lesson_state& stored,
-    const current_lesson& current, const recent_steps& recent, const read_context& reading)
+    const current_lesson& current, const recent_steps& recent, const read_context& context)
 {
-    lesson_decision decision{.state = {}, .is_undecided = current.is_unsure};
+    lesson_decision decision{.state = {}, .is_undecided = current.is_uncertain};
     auto& state = decision.state;
     if (current.tasks)
         decision.is_undecided |= count_current_tasks(results, *current.tasks, state);
@@ -127,14 +127,14 @@ lesson_decision evaluate_lesson(lesson_results results, const lesson_state& stor
     const bool is_passed_in_row = state.steps_passed == state.steps_total && state.steps_total > 0;
     const bool awaits_recent_task = !current.tasks && count_unlisted_recent_tasks(results, recent, state);
     std::ranges::sort(state.missing_steps);
-    record_tried_tasks(results, stored, reading, state);
+    record_tried_tasks(results, stored, context, state);
     decision.is_undecided |= awaits_recent_task;
     state.passed = is_passed_in_row && !awaits_recent_task;
 
     if (is_passed_in_row && stored.seen_at)
         keep_pass_times(stored, state); // the decision was delayed, and an earlier sync showed the pass
     else if (is_passed_in_row)
-        set_pass_times(reading, state);
+        set_pass_times(context, state);
     return decision;
 }
 
@@ -149,20 +149,20 @@ const Value& find_or_default(const std::map<std::int64_t, Value>& by_lesson, std
 } // namespace
 
 row_decision evaluate_lessons(const std::vector<step_result>& steps,
-    const std::map<std::int64_t, lesson_state>& known, const recent_steps& recent,
-    const read_context& reading, const newer_lessons& newer)
+    const std::map<std::int64_t, lesson_state>& stored_states, const recent_steps& recent,
+    const read_context& context, const newer_lessons& newer)
 {
     row_decision row;
     for (auto first = steps.begin(); first != steps.end();) {
         const std::int64_t lesson_id = first->lesson_id;
         const auto last = std::find_if(
             first, steps.end(), [&](const step_result& step) { return step.lesson_id != lesson_id; });
-        const auto& stored = find_or_default(known, lesson_id);
+        const auto& stored = find_or_default(stored_states, lesson_id);
         const auto [state, is_undecided] =
-            evaluate_lesson({first, last}, stored, find_or_default(newer, lesson_id), recent, reading);
+            evaluate_lesson({first, last}, stored, find_or_default(newer, lesson_id), recent, context);
 
         row.undecided |= is_undecided;
-        if (!known.contains(lesson_id) || state != stored)
+        if (!stored_states.contains(lesson_id) || state != stored)
             row.changes.push_back({.lesson_id = lesson_id,
                 .state = state,
                 .newly_passed = state.passed && !stored.passed,

@@ -50,7 +50,7 @@ struct current_lesson
 {
     // The lesson's current tasks; nullopt if the row lists no step that is certainly deleted.
     std::optional<std::set<std::int64_t>> tasks{};
-    bool is_unsure = false; // a listed step may be deleted or new; the next sync of the lesson decides
+    bool is_uncertain = false; // a listed step may be deleted or new; the next sync of the lesson decides
 };
 using newer_lessons = std::map<std::int64_t, current_lesson>;
 
@@ -77,9 +77,9 @@ struct row_decision
     bool undecided = false;             // decide again next sweep even if the row is unchanged
 };
 
-// `steps` is one student's row, sorted by lesson. `known` has the stored states of that student, by lesson.
+// `steps` is one student's row, sorted by lesson. `stored_states` has the stored states of that student, by lesson.
 row_decision evaluate_lessons(const std::vector<step_result>& steps,
-    const std::map<std::int64_t, lesson_state>& known, const recent_steps& recent,
-    const read_context& reading, const newer_lessons& newer = {});
+    const std::map<std::int64_t, lesson_state>& stored_states, const recent_steps& recent,
+    const read_context& context, const newer_lessons& newer = {});
 
 } // namespace coursegate::stepik_sync

@@ -12,16 +12,17 @@ constexpr int always_plausible_count = 5; // however small the course
 
 bool is_absence_plausible(const absence_facts& facts)
 {
-    const bool is_everyday = facts.missing <= std::max(always_plausible_count, facts.known / 5);
-    if (facts.listed > 0 && is_everyday)
+    const bool is_small_share = facts.missing <= std::max(always_plausible_count, facts.enrolled / 5);
+    if (facts.listed > 0 && is_small_share)
         return true;
-    return facts.learners && *facts.learners <= facts.known - (facts.missing + 1) / 2;
+    return facts.learners && *facts.learners <= facts.enrolled - (facts.missing + 1) / 2;
 }
 
-std::chrono::seconds backoff_after_absence(int absences, std::chrono::seconds sweep_every, bool is_elsewhere)
+std::chrono::seconds backoff_after_absence(
+    int absences, std::chrono::seconds sweep_every, bool is_in_other_course)
 {
     constexpr std::chrono::seconds day = std::chrono::hours(24);
-    if (absences > (is_elsewhere ? 2 : 14))
+    if (absences > (is_in_other_course ? 2 : 14))
         return 7 * day;
     const std::chrono::seconds backoff = sweep_every * (1LL << (2 * std::clamp(absences - 1, 0, 10)));
     return std::min(day, backoff);

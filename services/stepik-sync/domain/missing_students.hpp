@@ -14,7 +14,7 @@ namespace coursegate::stepik_sync {
 
 struct absence_facts
 {
-    int known = 0;                 // students known to be enrolled
+    int enrolled = 0;              // students known to be enrolled
     int missing = 0;               // those that the last full sweep did not list
     int listed = 0;                // rows in that sweep
     std::optional<int> learners{}; // as the course says
@@ -22,10 +22,10 @@ struct absence_facts
 bool is_absence_plausible(const absence_facts& facts);
 
 // The backoff before the next lookup of a student, after the n-th absence in a row (n from 1). A sweep finds most
-// students who join a course; ten thousand who never join must not cost calls forever. `is_elsewhere`: the student is
+// students who join a course; ten thousand who never join must not cost calls forever. `is_in_other_course`: the student is
 // in another course here, and so is seldom in this course too. 10,000 students in 5 courses are 40,000 lookups per
 // round, and those calls share the budget with active students.
 std::chrono::seconds backoff_after_absence(
-    int absences, std::chrono::seconds sweep_every, bool is_elsewhere = false);
+    int absences, std::chrono::seconds sweep_every, bool is_in_other_course = false);
 
 } // namespace coursegate::stepik_sync

@@ -190,11 +190,12 @@ polling_plan plan_calls(const std::vector<course_demand>& courses, const polling
     const polling_rotation& rotation, double now)
 {
     call_planner planner{courses, budget.available_polls(), {{}, rotation}};
-    const double earned = (now - rotation.planned_at) * budget.calls_per_second;
+    const double accrued_calls = (now - rotation.planned_at) * budget.calls_per_second;
     const double max_credit = std::max(2.0, budget.calls_per_second);
     planner.plan.rotation.background_credit =
-        std::min(rotation.background_credit + earned * background_share, max_credit);
-    planner.plan.rotation.discovery_credit = std::min(rotation.discovery_credit + earned / 2, max_credit);
+        std::min(rotation.background_credit + accrued_calls * background_share, max_credit);
+    planner.plan.rotation.discovery_credit =
+        std::min(rotation.discovery_credit + accrued_calls / 2, max_credit);
     planner.plan.rotation.planned_at = now;
     int calls_left = budget.available_calls();
     while (calls_left > 0 && (planner.add_background_call() || planner.add_due_call()))

@@ -20,7 +20,8 @@ request_shares::request_shares(double calls_per_second)
 
 usage_counter::use request_shares::try_admit(const student_request& request, bool has_other_courses)
 {
-    while (!recent_.empty() && request.at - recent_.front().at >= std::chrono::seconds(window_seconds))
+    while (!recent_.empty() &&
+           request.received_at - recent_.front().received_at >= std::chrono::seconds(window_seconds))
         recent_.pop_front();
     const auto is_used_up = [&](auto owner) {
         return std::ranges::count(recent_, request.*owner, owner) >= max_recent_;

@@ -14,7 +14,7 @@ struct student_request
 {
     std::int64_t course_id = 0;
     std::int64_t stepik_user_id = 0;
-    std::chrono::steady_clock::time_point at{};
+    std::chrono::steady_clock::time_point received_at{};
 };
 
 class request_shares

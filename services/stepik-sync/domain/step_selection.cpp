@@ -7,16 +7,16 @@ namespace coursegate::stepik_sync {
 // The current lessons are those that the student has begun, and then those after the furthest solved task.
 task_selection::task_selection(std::vector<step_result> tasks) : tasks_(std::move(tasks))
 {
-    std::set<std::int64_t> begun;
+    std::set<std::int64_t> started_lessons;
     auto after_furthest = tasks_.begin();
     for (auto task = tasks_.begin(); task != tasks_.end(); ++task)
         if (task->is_passed) {
-            begun.insert(task->lesson_id);
+            started_lessons.insert(task->lesson_id);
             after_furthest = task + 1;
         }
     std::rotate(tasks_.begin(), after_furthest, tasks_.end());
     std::stable_partition(tasks_.begin(), tasks_.end(),
-        [&](const step_result& task) { return begun.contains(task.lesson_id); });
+        [&](const step_result& task) { return started_lessons.contains(task.lesson_id); });
 }
 
 std::vector<std::int64_t> task_selection::next_step_ids(std::size_t max_ids)
@@ -37,12 +37,12 @@ std::vector<std::int64_t> task_selection::next_step_ids(std::size_t max_ids)
     if (required.empty())
         return {};
 
-    auto chosen = std::move(required);
+    auto step_ids = std::move(required);
     for (const auto id : candidates)
-        if (chosen.size() < max_ids)
-            chosen.insert(id);
-    std::erase_if(candidates, [&](std::int64_t id) { return !chosen.contains(id); });
-    requested_.merge(chosen);
+        if (step_ids.size() < max_ids)
+            step_ids.insert(id);
+    std::erase_if(candidates, [&](std::int64_t id) { return !step_ids.contains(id); });
+    requested_.merge(step_ids);
     return candidates;
 }
 

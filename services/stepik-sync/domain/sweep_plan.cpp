@@ -33,8 +33,8 @@ std::optional<std::chrono::seconds> page_backoff(int failures)
 
 std::chrono::seconds stall_timeout(int outstanding_pages, double requests_per_second)
 {
-    const double needed = 2.0 * outstanding_pages / std::max(requests_per_second, 0.01);
-    return std::chrono::seconds(60 + static_cast<std::int64_t>(std::min(needed, 86'400.0)));
+    const double seconds_needed = 2.0 * outstanding_pages / std::max(requests_per_second, 0.01);
+    return std::chrono::seconds(60 + static_cast<std::int64_t>(std::min(seconds_needed, 86'400.0)));
 }
 
 std::chrono::seconds structure_interval(std::chrono::seconds sweep_interval)

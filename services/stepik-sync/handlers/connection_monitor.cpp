@@ -97,8 +97,8 @@ async::task<void> connection_monitor::record_course_info(
 
 async::task<void> connection_monitor::evaluate_health(std::int64_t course_id)
 {
-    const health_update nothing;
-    log_changes(co_await store_.record_update(course_id, nothing));
+    const health_update empty_update;
+    log_changes(co_await store_.record_update(course_id, empty_update));
 }
 
 async::task<void> connection_monitor::evaluate_all()
@@ -122,13 +122,14 @@ void connection_monitor::log_changes(const health_report& report)
     if (!report.changed)
         return;
     const auto was_known = [&](const std::string& name) {
-        return std::find(report.before.begin(), report.before.end(), name) != report.before.end();
+        return std::find(report.previous_problems.begin(), report.previous_problems.end(), name) !=
+               report.previous_problems.end();
     };
     for (const auto& problem : report.problems)
         if (!was_known(problem.name))
             log::warning(in_english(problem.message),
                 {{"course_id", report.course_id}, {"problem", problem.name}, {"blocking", problem.blocking}});
-    for (const auto& name : report.before)
+    for (const auto& name : report.previous_problems)
         if (std::none_of(report.problems.begin(), report.problems.end(),
                 [&](const problem& p) { return p.name == name; }))
             log::info(

@@ -77,7 +77,7 @@ async::task<base::result<budget::permit>> course_gate::acquire_within_share(
 
     const auto waiting = is_urgent ? course->urgent_waiters.add() : nullptr;
     auto& queue = course->queues.try_emplace(priority, executor_, 1U).first->second;
-    const auto turn = co_await queue.acquire();
+    const auto queue_permit = co_await queue.acquire();
     while (!is_full() || steady::now() - course->last_started_at < max_wait_of(priority)) {
         if (!may_start()) {
             co_await async::sleep_for(slot_check_interval);
@@ -98,15 +98,15 @@ async::task<base::result<budget::permit>> course_gate::acquire_within_share(
 
 async::task<void> course_gate::pause(stepik::caller caller, std::chrono::milliseconds duration)
 {
-    bool pauses_everybody = true;
+    bool is_global_pause = true;
     try {
-        pauses_everybody = co_await pool_.transact(
+        is_global_pause = co_await pool_.transact(
             [&](db::transaction& tx) { return pause_credentials(tx, caller, duration); });
     }
     catch (const base::dependency_down&) {
         // Only the budget can keep a pause without the database.
     }
-    if (pauses_everybody)
+    if (is_global_pause)
         co_await budget_.pause(duration);
 }
 

@@ -21,7 +21,7 @@ std::vector<std::int64_t> fill_lessons(
 {
     const auto lessons_by_id = index_by_id(responses);
     std::vector<std::int64_t> step_ids;
-    std::set<std::int64_t> taken;
+    std::set<std::int64_t> seen_step_ids;
     for (auto& lesson : lessons) {
         const auto found = lessons_by_id.find(lesson.id);
         if (found == lessons_by_id.end()) {
@@ -34,7 +34,7 @@ std::vector<std::int64_t> fill_lessons(
         int position = 0;
         for (const auto step_id : response.steps) {
             ++position;
-            if (!taken.insert(step_id).second)
+            if (!seen_step_ids.insert(step_id).second)
                 continue;
             course_step step;
             step.id = step_id;
@@ -77,14 +77,14 @@ async::task<base::result<structure_facts>> fetch_course_structure(
     out.learners_count = course.learners_count;
     out.learners_group = course.learners_group;
     out.is_public = course.is_public && course.is_enabled;
-    out.mark = course.version_tag;
-    auto& modules = out.reading.read.modules;
-    auto& lessons = out.reading.read.lessons;
+    out.version_tag = course.version_tag;
+    auto& modules = out.snapshot.structure.modules;
+    auto& lessons = out.snapshot.structure.lessons;
 
     const auto sections = co_await stepik.fetch_sections(app, course.sections);
     if (!sections.has_value())
         co_return sections.error();
-    out.reading.skipped_modules = sections->missing;
+    out.snapshot.skipped_modules = sections->missing;
     const auto sections_by_id = index_by_id(sections->items);
     std::vector<std::int64_t> unit_ids;
     int ordinal = 0;
@@ -101,10 +101,10 @@ async::task<base::result<structure_facts>> fetch_course_structure(
     const auto units = co_await stepik.fetch_units(app, unit_ids);
     if (!units.has_value())
         co_return units.error();
-    out.reading.units_incomplete = !units->missing.empty();
+    out.snapshot.units_incomplete = !units->missing.empty();
     const auto units_by_id = index_by_id(units->items);
     std::vector<std::int64_t> lesson_ids;
-    std::set<std::int64_t> placed;
+    std::set<std::int64_t> placed_lesson_ids;
     for (const auto id : course.sections) {
         const auto section = sections_by_id.find(id);
         if (section == sections_by_id.end())
@@ -115,7 +115,7 @@ async::task<base::result<structure_facts>> fetch_course_structure(
             const auto unit = units_by_id.find(unit_id);
             // A lesson that appears in the course twice keeps its first position.
             if (unit == units_by_id.end() || unit->second->lesson == 0 ||
-                !placed.insert(unit->second->lesson).second)
+                !placed_lesson_ids.insert(unit->second->lesson).second)
                 continue;
             course_lesson lesson;
             lesson.id = unit->second->lesson;
@@ -139,9 +139,9 @@ async::task<base::result<structure_facts>> fetch_course_structure(
 
     if (course.review_summary)
     { // a rating that can't be read must not delay the structure: the last one stays
-        const auto rated = co_await stepik.fetch_rating(app, *course.review_summary);
-        if (rated.has_value() && !rated->items.empty())
-            out.rating = {rated->items.front().average, rated->items.front().reviews};
+        const auto rating = co_await stepik.fetch_rating(app, *course.review_summary);
+        if (rating.has_value() && !rating->items.empty())
+            out.rating = {rating->items.front().average, rating->items.front().reviews};
     }
     co_return out;
 }

@@ -69,8 +69,8 @@ async::task<std::optional<std::string>> on_structure_sync_due::load_cover(
 {
     if (url.empty())
         co_return std::string();
-    const stepik::caller who{course_id};
-    auto file = co_await stepik_->download_cover(who, std::move(url));
+    const stepik::caller caller{course_id};
+    auto file = co_await stepik_->download_cover(caller, std::move(url));
     if (file.has_value() && !file->empty())
         co_return std::move(*file);
     log::warning("could not fetch course cover image",

@@ -66,7 +66,7 @@ async::task<bool> on_sweep_page_due::read_page(
         const bool is_last = !page.has_next || row_count == 0;
         if (claim.page == 1 && is_last && stepik::lists_too_few(page.student_count(), claim.learners_count)) {
             response->permit.release(); // the next call needs a permit, and this may be the only one
-            if (co_await ends_as_withheld(claim, app, page.student_count()))
+            if (co_await end_sweep_if_withheld(claim, app, page.student_count()))
                 co_return false;
         }
         const rows_to_save rows{.course_id = app.course_id,
@@ -109,7 +109,7 @@ async::task<void> on_sweep_page_due::handle_page_error(const page_claim& claim, 
     }
 }
 
-async::task<bool> on_sweep_page_due::ends_as_withheld(
+async::task<bool> on_sweep_page_due::end_sweep_if_withheld(
     const page_claim& claim, const application& app, int students) const
 {
     const auto course = co_await fetch_course_info(claim.course, app);
@@ -147,11 +147,11 @@ async::task<void> on_sweep_page_due::record_denial(
 }
 
 async::task<std::optional<course_response>> on_sweep_page_due::fetch_course_info(
-    const course_row& known, const application& app) const
+    const course_row& stored_course, const application& app) const
 {
     const auto course = co_await stepik_->fetch_course(app);
     if (!course.has_value()) {
-        co_await monitor_->record_failure(known, course.error());
+        co_await monitor_->record_failure(stored_course, course.error());
         co_return std::nullopt;
     }
     co_await monitor_->record_course_info(app.course_id, *course);

@@ -45,9 +45,10 @@ private:
     // Once per sweep: the course object shows the rights we have, how many students there are, and whether the course
     // was edited.
     async::task<std::optional<course_response>> fetch_course_info(
-        const course_row& known, const application& app) const;
+        const course_row& stored_course, const application& app) const;
     // Asks the course why its gradebook has so few students. True if that has ended the sweep.
-    async::task<bool> ends_as_withheld(const page_claim& claim, const application& app, int students) const;
+    async::task<bool> end_sweep_if_withheld(
+        const page_claim& claim, const application& app, int students) const;
     async::task<void> record_denial(
         const page_claim& claim, const course_response& course, base::error refusal) const;
     // After a 403, the course object says why, which decides the course's source of progress.

@@ -26,14 +26,14 @@ void record_tick_metrics(const schedule_report& report)
     student_polls.increment(static_cast<double>(report.student_polls.size()));
     if (report.sweeps_begun + report.structures_due + report.requests_expired > 0)
         log::debug("scheduled", {{"sweeps", report.sweeps_begun}, {"structures", report.structures_due},
-                                    {"requests_given_up", report.requests_expired}});
+                                    {"requests_expired", report.requests_expired}});
 }
 
 // While a poll runs, the schedule leaves its student or lesson out.
-struct reading_guard
+struct in_flight_guard
 {
-    ~reading_guard() { being_read.erase(key); }
-    std::set<planned_call>& being_read;
+    ~in_flight_guard() { calls_in_flight.erase(key); }
+    std::set<planned_call>& calls_in_flight;
     planned_call key;
 };
 
@@ -42,14 +42,14 @@ struct reading_guard
 // Polls of single students and lessons run here. The pages of a sweep travel as sweep_page_due events instead.
 async::task<schedule_report> poller::tick(async::task_group& background)
 {
-    auto report = co_await sweeps_.run_schedule_tick(being_read_);
+    auto report = co_await sweeps_.run_schedule_tick(calls_in_flight_);
     record_tick_metrics(report);
     for (const auto& planned : report.student_polls) {
-        being_read_.insert({planned.course.course_id, planned.stepik_user_id});
+        calls_in_flight_.insert({planned.course.course_id, planned.stepik_user_id});
         background.spawn("stepik-sync.poll", [this, planned] { return poll_student(planned); });
     }
     for (const auto& planned : report.lesson_polls) {
-        being_read_.insert({planned.course.course_id, {}, planned.lesson_id});
+        calls_in_flight_.insert({planned.course.course_id, {}, planned.lesson_id});
         background.spawn("stepik-sync.submissions", [this, planned] { return poll_lesson(planned); });
     }
     co_return report;
@@ -57,7 +57,7 @@ async::task<schedule_report> poller::tick(async::task_group& background)
 
 async::task<void> poller::poll_lesson(planned_lesson_poll planned)
 {
-    const reading_guard guard{being_read_, {planned.course.course_id, {}, planned.lesson_id}};
+    const in_flight_guard guard{calls_in_flight_, {planned.course.course_id, {}, planned.lesson_id}};
     try {
         if (co_await submissions_.read_and_save(planned))
             co_await sweeps_.choose_discovery();
@@ -70,7 +70,7 @@ async::task<void> poller::poll_lesson(planned_lesson_poll planned)
 // Failed calls are not reported here: the sweeps detect connection problems.
 async::task<void> poller::poll_student(planned_poll planned)
 {
-    const reading_guard guard{being_read_, {planned.course.course_id, planned.stepik_user_id}};
+    const in_flight_guard guard{calls_in_flight_, {planned.course.course_id, planned.stepik_user_id}};
     try {
         const auto saved =
             co_await reader_.read_and_save(planned.course, planned.stepik_user_id, call_priority::scheduled);

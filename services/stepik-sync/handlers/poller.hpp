@@ -34,7 +34,7 @@ private:
     student_reader& reader_;
     submission_reader& submissions_;
     db::pool& pool_;
-    std::set<planned_call> being_read_;
+    std::set<planned_call> calls_in_flight_;
 };
 
 } // namespace coursegate::stepik_sync

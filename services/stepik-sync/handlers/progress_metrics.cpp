@@ -28,9 +28,9 @@ void record_row_metrics(
         metrics::get_counter(
             "coursegate_stepik_passes_total", "Passed lessons detected", {{"source", source}})
             .increment(static_cast<double>(saved.passes.size()));
-    static auto& saving = metrics::get_histogram(
+    static auto& save_duration = metrics::get_histogram(
         "coursegate_stepik_commit_seconds", "Time from receiving a gradebook response to committing it");
-    saving.observe(since_last_byte);
+    save_duration.observe(since_last_byte);
 }
 
 void record_page_metric(const char* outcome)

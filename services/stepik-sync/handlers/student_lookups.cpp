@@ -11,15 +11,15 @@ namespace {
 using namespace std::chrono_literals;
 
 constexpr std::chrono::seconds course_backoff = 60s; // backoff after a connection problem
-constexpr std::chrono::seconds doubt_backoff = 10min;
-constexpr int max_doubts = 5; // in a row; more tries would tell nothing new
+constexpr std::chrono::seconds inconclusive_backoff = 10min;
+constexpr int max_inconclusive_lookups = 5; // in a row; more tries would tell nothing new
 constexpr int yield_ticks = 3;
 constexpr int idle_ticks = 10; // no hurry: a missing student has been missing since the last sweep
 
-void count_lookup(const char* what, std::string_view outcome)
+void count_lookup(const char* kind, std::string_view outcome)
 {
     metrics::get_counter("coursegate_stepik_lookups_total", "Individual student lookups",
-        {{"what", what}, {"outcome", std::string(outcome)}})
+        {{"what", kind}, {"outcome", std::string(outcome)}})
         .increment();
 }
 
@@ -32,7 +32,7 @@ std::chrono::seconds backoff_after(const base::error& error, bool is_refused)
 {
     if (is_rate_limit_error(error))
         return 2s;
-    return is_refused ? doubt_backoff : course_backoff;
+    return is_refused ? inconclusive_backoff : course_backoff;
 }
 
 // True if calls for other courses may fail, too.
@@ -116,7 +116,7 @@ async::task<bool> lookups::run_due_lookups(std::chrono::milliseconds max_wait)
 
 bool lookups::is_per_student_error(std::int64_t course_id, const base::error& error)
 {
-    if (is_object_specific_error(error) && ++refusals_[course_id] < max_doubts)
+    if (is_object_specific_error(error) && ++refusals_[course_id] < max_inconclusive_lookups)
         return true;
     refusals_.erase(course_id);
     return false;
@@ -134,19 +134,19 @@ async::task<bool> lookups::look_up_next_student()
         co_return co_await handle_failure(*claim, snapshot.error());
     refusals_.erase(claim->course.course_id);
     if (snapshot->is_unreadable) {
-        co_await students_.postpone_course(*claim, doubt_backoff);
+        co_await students_.postpone_course(*claim, inconclusive_backoff);
         count_lookup("student", "unreadable");
         co_return true;
     }
     if (!snapshot->row) {
-        const auto what = co_await resolve_absence(*claim, *snapshot);
-        count_lookup("student", what == absence::left      ? "left"
-                                : what == absence::doubted ? "doubted"
-                                                           : "absent");
+        const auto outcome = co_await resolve_absence(*claim, *snapshot);
+        count_lookup("student", outcome == absence::left          ? "left"
+                                : outcome == absence::implausible ? "doubted"
+                                                                  : "absent");
         co_return true;
     }
     const auto saved = co_await students_.record_enrolled(*claim, *snapshot);
-    doubts_.erase(claim->course.course_id);
+    implausible_absences_.erase(claim->course.course_id);
     record_row_metrics(saved, 0, "lookup", std::chrono::steady_clock::now() - snapshot->last_byte_at);
     count_lookup("student", "there");
     co_return true;
@@ -175,15 +175,15 @@ async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const p
     if (snapshot.context.uses_token) {
         const auto saved = co_await reader_.save(snapshot);
         co_await students_.record_rejection(claim);
-        co_return saved.events.empty() ? absence::remembered : absence::left;
+        co_return saved.events.empty() ? absence::recorded : absence::left;
     }
     const auto requested_at = snapshot.read_at();
     auto out = co_await students_.record_absent(claim, requested_at);
-    if (out != absence::doubted)
+    if (out != absence::implausible)
         co_return out;
     const auto app = decrypt_credentials(keys_, claim.course).value(); // the sync has just used it
-    const int doubts = ++doubts_[app.course_id];
-    if (doubts == 1) {
+    const int implausible_absences = ++implausible_absences_[app.course_id];
+    if (implausible_absences == 1) {
         // The stored number of students may predate the students' leaving, so read it again.
         const auto course = co_await stepik_.fetch_course(app);
         if (course.has_value()) {
@@ -193,11 +193,11 @@ async::task<absence> lookups::resolve_absence(const lookup_claim& claim, const p
             out = co_await students_.record_absent(claim, requested_at);
         }
     }
-    if (out != absence::doubted)
-        doubts_.erase(app.course_id);
-    else if (doubts >= max_doubts) {
-        doubts_.erase(app.course_id);
-        co_await students_.flag_suspicious_absence(claim, doubt_backoff);
+    if (out != absence::implausible)
+        implausible_absences_.erase(app.course_id);
+    else if (implausible_absences >= max_inconclusive_lookups) {
+        implausible_absences_.erase(app.course_id);
+        co_await students_.flag_suspicious_absence(claim, inconclusive_backoff);
         co_await monitor_.evaluate_health(app.course_id);
     }
     co_return out;

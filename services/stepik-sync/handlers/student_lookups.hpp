@@ -56,8 +56,8 @@ private:
     std::int64_t claimed_ = 0; // lookups claimed so far
     int ticks_ = 0;            // since the last round
     int next_tick_ = 1;
-    std::map<std::int64_t, int> doubts_;   // by course: absences in a row that were implausible
-    std::map<std::int64_t, int> refusals_; // by course: lookups in a row that Stepik rejected
+    std::map<std::int64_t, int> implausible_absences_; // by course: absences in a row that were implausible
+    std::map<std::int64_t, int> refusals_;             // by course: lookups in a row that Stepik rejected
 };
 
 } // namespace coursegate::stepik_sync

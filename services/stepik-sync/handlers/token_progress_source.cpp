@@ -56,12 +56,12 @@ async::task<base::result<progress_snapshot>> token_source::read(
 async::task<token_source::failure> token_source::read_with_token(
     const student_access& student, progress_snapshot& snapshot, call_priority priority)
 {
-    const auto& known = snapshot.context;
-    if (known.is_enrolled)
-        snapshot.row = stored_row_of(known);
+    const auto& context = snapshot.context;
+    if (context.is_enrolled)
+        snapshot.row = stored_row_of(context);
     const bool trusts_enrollment =
-        known.is_enrolled && !known.is_teacher &&
-        known.enrollment_checked_at > known.loaded_at - std::chrono::seconds(enrollment_check_seconds);
+        context.is_enrolled && !context.is_teacher &&
+        context.enrollment_checked_at > context.loaded_at - std::chrono::seconds(enrollment_check_seconds);
     failure error;
     if (!trusts_enrollment)
         error = co_await read_enrollment(student, snapshot, priority);
@@ -117,13 +117,13 @@ async::task<token_source::failure> token_source::verify_token(
 async::task<token_source::failure> token_source::read_joining_date(
     progress_snapshot& snapshot, call_priority priority)
 {
-    const auto& known = snapshot.context;
-    snapshot.row->date_joined = known.loaded_at; // the student's first connection to this course
-    const auto app = decrypt_credentials(keys_, known.course);
-    if (!known.learners_group || !app.has_value())
+    const auto& context = snapshot.context;
+    snapshot.row->date_joined = context.loaded_at; // the student's first connection to this course
+    const auto app = decrypt_credentials(keys_, context.course);
+    if (!context.learners_group || !app.has_value())
         co_return std::nullopt;
     const auto date =
-        co_await stepik_.fetch_joining_date(*app, *known.learners_group, known.stepik_user_id, priority);
+        co_await stepik_.fetch_joining_date(*app, *context.learners_group, context.stepik_user_id, priority);
     if (!date.has_value() && is_transient_error(date.error()))
         co_return date.error();
     if (date.has_value() && date->has_value())

@@ -71,16 +71,16 @@ void choose_discovery_methods(db::transaction& tx, bool has_fixed_interval)
 {
     for (const auto& row : tx.exec(select_course_sizes, has_fixed_interval)) {
         const auto course_id = db::get<std::int64_t>(row, "course_id");
-        const auto before = db::get<discovery_method>(row, "discovery");
+        const auto previous_method = db::get<discovery_method>(row, "discovery");
         const auto method = cheapest_discovery(db::read<course_size>(row));
         if (method == discovery_method::submissions) {
             const auto lesson_ids = db::get<std::vector<std::int64_t>>(row, "lesson_ids");
             tx.exec(delete_lesson_polls, course_id, lesson_ids);
             tx.exec(insert_lesson_polls, course_id, lesson_ids);
         }
-        else if (before == discovery_method::submissions)
+        else if (previous_method == discovery_method::submissions)
             tx.exec(delete_lesson_polls, course_id, std::vector<std::int64_t>());
-        if (method != before)
+        if (method != previous_method)
             tx.exec(update_discovery, course_id, method);
     }
 }

@@ -182,8 +182,8 @@ async::task<void> email_store::record_failure(const email_claim& claim)
 
 std::int64_t email_store::backoff_seconds(const email_claim& claim, int not_found_count) const
 {
-    const auto every = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
-    return backoff_after_absence(not_found_count, every).count();
+    const auto interval = claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
+    return backoff_after_absence(not_found_count, interval).count();
 }
 
 async::task<void> email_store::postpone_course(const email_claim& claim, std::chrono::seconds backoff)

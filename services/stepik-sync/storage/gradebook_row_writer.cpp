@@ -326,13 +326,13 @@ struct stored_progress
 std::map<digest, std::vector<std::int64_t>> new_step_layouts(
     const std::vector<changed_row>& rows, const stored_rows& all_stored)
 {
-    std::set<digest> known;
+    std::set<digest> known_layouts;
     for (const auto& [student, stored] : all_stored)
         if (stored.layout)
-            known.insert(*stored.layout);
+            known_layouts.insert(*stored.layout);
     std::map<digest, std::vector<std::int64_t>> layouts;
     for (const auto& changed : rows) {
-        if (!changed.results.layout || !known.insert(*changed.results.layout).second)
+        if (!changed.results.layout || !known_layouts.insert(*changed.results.layout).second)
             continue;
         auto& step_ids = layouts[*changed.results.layout];
         for (const auto& step : changed.results.steps)
@@ -397,18 +397,18 @@ row_decision decide_lessons(
     const rows_to_save& input, const changed_row& changed, const stored_progress& progress)
 {
     const auto* const stored = changed.stored;
-    const read_context reading{.read_at = input.read_at,
+    const read_context context{.read_at = input.read_at,
         .previous = stored == nullptr ? std::nullopt : std::optional(stored->known.last_read_at),
         .last_viewed = changed.row->last_viewed,
         .backfill = changed.is_backfill};
     const bool lists_same_steps = stored != nullptr && stored->layout == changed.results.layout;
     const auto newer = lessons_changed_since(
-        changed.results.steps, lists_same_steps ? reading.previous : std::nullopt, progress.steps.lessons);
+        changed.results.steps, lists_same_steps ? context.previous : std::nullopt, progress.steps.lessons);
 
     static const lesson_states no_lessons;
     const auto found = progress.by_student.find(changed.row->user);
-    const auto& known = found == progress.by_student.end() ? no_lessons : found->second;
-    return evaluate_lessons(changed.results.steps, known, progress.steps.recent, reading, newer);
+    const auto& stored_states = found == progress.by_student.end() ? no_lessons : found->second;
+    return evaluate_lessons(changed.results.steps, stored_states, progress.steps.recent, context, newer);
 }
 
 // ---- step 3: write the rows and their lessons -------------------------------------------------------------

@@ -122,8 +122,8 @@ connection_facts read_connection_facts(const pqxx::row& row, std::chrono::second
 {
     auto facts = db::read<connection_facts>(row);
     facts.is_paused = db::get<bool>(row, "paused");
-    const int own = db::get<int>(row, "sweep_interval_seconds");
-    facts.sweep_every = own > 0 ? std::chrono::seconds(own) : fallback;
+    const int course_interval = db::get<int>(row, "sweep_interval_seconds");
+    facts.sweep_every = course_interval > 0 ? std::chrono::seconds(course_interval) : fallback;
     facts.token = db::get<token_state>(row, "token_state");
     facts.last_good_sweep_at = db::get_optional<base::time_point>(row, "good_sweep_ended_at");
     facts.structure_synced_at = db::get_optional<base::time_point>(row, "structure_read_at");
@@ -145,7 +145,7 @@ std::vector<health_report> evaluate_courses(
         const auto now = db::get<base::time_point>(row, "db_now");
         verdict.problems = diagnose_connection(facts, now);
         verdict.overdue = sweep_overdue_by(facts, now);
-        verdict.before = db::get<std::vector<std::string>>(row, "problem_names");
+        verdict.previous_problems = db::get<std::vector<std::string>>(row, "problem_names");
 
         std::vector<std::string> names;
         std::vector<std::string> sentences;
@@ -157,7 +157,7 @@ std::vector<health_report> evaluate_courses(
         }
         const bool ok = std::none_of(
             verdict.problems.begin(), verdict.problems.end(), [](const problem& p) { return p.blocking; });
-        verdict.changed = names != verdict.before;
+        verdict.changed = names != verdict.previous_problems;
         const bool differs = verdict.changed || ok != db::get<bool>(row, "ok") ||
                              sentences != db::get<std::vector<std::string>>(row, "problems");
         if (differs || db::get<bool>(row, "due"))

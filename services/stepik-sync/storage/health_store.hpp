@@ -17,9 +17,9 @@ struct health_report
 {
     std::int64_t course_id = 0;
     std::vector<problem> problems;
-    std::vector<std::string> before; // names of the problems that were stored
-    std::chrono::seconds overdue{0}; // how late the full sweep is
-    bool changed = false;            // this call changed the problems, so the caller logs them
+    std::vector<std::string> previous_problems; // names of the problems that were stored
+    std::chrono::seconds overdue{0};            // how late the full sweep is
+    bool changed = false;                       // this call changed the problems, so the caller logs them
 };
 
 // Safe on any number of instances: they reach the same verdict, and one of them stores a change.

@@ -76,13 +76,13 @@ course_steps parse_course_steps(const pqxx::result& rows)
             out.recent[lesson_id].insert(step_id);
             break;
         case step_kind::gone:
-            lesson().gone.insert(step_id);
+            lesson().removed_steps.insert(step_id);
             break;
         case step_kind::task:
             lesson().tasks.insert(step_id);
             break;
         case step_kind::other:
-            lesson().others.insert(step_id);
+            lesson().other_steps.insert(step_id);
             break;
         }
     }

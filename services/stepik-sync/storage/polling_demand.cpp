@@ -152,7 +152,7 @@ constexpr db::statement select_due_lessons{"learning.select_due_lessons", R"(
 struct demand_reader
 {
     db::transaction& tx;
-    const std::set<planned_call>& being_read;
+    const std::set<planned_call>& calls_in_flight;
     polling_demand& demand;
     std::map<std::int64_t, course_demand>& demand_by_course;
     int rows_per_kind = demand.budget.available_polls() + demand.budget.polls_in_flight;
@@ -169,7 +169,7 @@ struct demand_reader
         {
             const auto student = db::read<watched_student>(row);
             const planned_call call{db::get<std::int64_t>(row, "course_id"), student.stepik_user_id};
-            if (being_read.contains(call))
+            if (calls_in_flight.contains(call))
                 continue;
             const auto& course = courses.at(call.course_id);
             auto& poll = demand.students[call] = db::read<planned_poll>(row);
@@ -192,7 +192,7 @@ struct demand_reader
                  tx.exec(select_due_lessons, course_id, interval, rows_per_kind)))
         {
             const planned_call call{course_id, {}, poll.lesson_id};
-            if (being_read.contains(call))
+            if (calls_in_flight.contains(call))
                 continue;
             demand_by_course[course_id].due_lessons.push_back(poll.lesson_id);
             poll.course = course.course;
@@ -232,11 +232,11 @@ polled_courses read_polled_courses(db::transaction& tx, std::optional<int> setti
 }
 
 polling_demand read_polling_demand(db::transaction& tx, const polled_courses& courses,
-    const polling_budget& configured, const std::set<planned_call>& being_read)
+    const polling_budget& configured, const std::set<planned_call>& calls_in_flight)
 {
     polling_demand demand;
     demand.budget = configured;
-    demand.budget.polls_in_flight = static_cast<int>(being_read.size());
+    demand.budget.polls_in_flight = static_cast<int>(calls_in_flight.size());
     std::map<std::int64_t, course_demand> demand_by_course;
     for (const auto& row : tx.exec(select_page_demand)) {
         demand.budget.calls_per_second = configured.calls_per_second * db::get<double>(row, "share");
@@ -247,7 +247,7 @@ polling_demand read_polling_demand(db::transaction& tx, const polled_courses& co
         }
     }
     if (demand.budget.available_polls() > 0 && !courses.empty()) {
-        const demand_reader reader{tx, being_read, demand, demand_by_course};
+        const demand_reader reader{tx, calls_in_flight, demand, demand_by_course};
         reader.add_students(courses);
         for (const auto& [id, course] : courses) {
             demand_by_course[id].discovery = course.discovery;

@@ -58,6 +58,6 @@ struct polling_demand
 // `configured` has the rate and the concurrency of the settings. Of each kind of student in a course, the
 // result has only as many as one plan can read.
 polling_demand read_polling_demand(db::transaction& tx, const polled_courses& courses,
-    const polling_budget& configured, const std::set<planned_call>& being_read);
+    const polling_budget& configured, const std::set<planned_call>& calls_in_flight);
 
 } // namespace coursegate::stepik_sync

@@ -99,14 +99,14 @@ rows_saved save_row(db::transaction& tx, const progress_snapshot& snapshot, cons
 
 rows_saved save_departure(db::transaction& tx, const progress_snapshot& snapshot, const events::cause& cause)
 {
-    events::student_left left;
-    left.course_id = snapshot.context.course.course_id;
-    left.stepik_user_id = snapshot.context.stepik_user_id;
-    left.left_at = snapshot.read_at();
-    tx.exec(reset_failures_of_empty_course, left.course_id, left.stepik_user_id);
+    events::student_left event;
+    event.course_id = snapshot.context.course.course_id;
+    event.stepik_user_id = snapshot.context.stepik_user_id;
+    event.left_at = snapshot.read_at();
+    tx.exec(reset_failures_of_empty_course, event.course_id, event.stepik_user_id);
     rows_saved out;
-    if (tx.exec(end_enrollment, left.course_id, left.stepik_user_id, left.left_at).affected_rows() > 0)
-        out.events.push_back(events::wrap("stepik-sync", left, cause));
+    if (tx.exec(end_enrollment, event.course_id, event.stepik_user_id, event.left_at).affected_rows() > 0)
+        out.events.push_back(events::wrap("stepik-sync", event, cause));
     return out;
 }
 
@@ -133,7 +133,7 @@ student_context load_student_context(
     db::transaction& tx, const course_row& course, std::int64_t stepik_user_id)
 {
     auto out = db::read<student_context>(tx.exec(select_context, course.course_id, stepik_user_id)[0]);
-    out.loaded_here = std::chrono::steady_clock::now();
+    out.loaded_at_steady = std::chrono::steady_clock::now();
     out.course = course;
     if (out.uses_token)
         out.tasks = db::read_all<step_result>(tx.exec(select_tasks, course.course_id, stepik_user_id));

@@ -16,8 +16,8 @@ struct student_context
     course_row course;
     std::int64_t stepik_user_id = 0;
     bool uses_token = false;      // the course's source is students' tokens
-    base::time_point loaded_at{}; // the database's clock at loaded_here
-    std::chrono::steady_clock::time_point loaded_here{};
+    base::time_point loaded_at{}; // the database's clock at loaded_at_steady
+    std::chrono::steady_clock::time_point loaded_at_steady{};
 
     // Only a sync with a token needs the rest.
     bool has_structure = false;
@@ -32,7 +32,7 @@ struct student_context
 
     base::time_point database_time(std::chrono::steady_clock::time_point time) const
     {
-        return loaded_at + std::chrono::duration_cast<base::duration>(time - loaded_here);
+        return loaded_at + std::chrono::duration_cast<base::duration>(time - loaded_at_steady);
     }
 };
 

@@ -122,11 +122,11 @@ void ask_students_to_connect(db::transaction& tx, std::int64_t course_id)
         events::notification_requested notification(events::sender::reply(),
             db::get<base::uuid>(row, "user_id"),
             "stepik-connect/" + std::to_string(course_id) + "/" + db::get<std::string>(row, "day"),
-            texts::say("Connect Stepik"),
-            texts::say(
+            texts::msg("Connect Stepik"),
+            texts::msg(
                 "We cannot sync your progress until you connect Stepik. Your unlocked videos remain available."));
         notification.course_id = course_id;
-        notification.set_link("/connect/stepik", texts::say("Connect Stepik"));
+        notification.set_link("/connect/stepik", texts::msg("Connect Stepik"));
         notifications.push_back(events::wrap("stepik-sync", notification));
     }
     outbox::add_envelopes(tx, notifications);

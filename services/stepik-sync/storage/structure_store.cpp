@@ -300,7 +300,7 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
     positions.clear();
     titles.clear();
     std::vector<std::int64_t> modules;
-    std::vector<std::int64_t> amounts;
+    std::vector<std::int64_t> step_counts;
     std::vector<std::int64_t> gradable;
     std::vector<std::int64_t> step_ids;
     std::vector<std::int64_t> step_lessons;
@@ -314,7 +314,7 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
         modules.push_back(lesson.module_id);
         positions.push_back(lesson.position);
         titles.push_back(lesson.title);
-        amounts.push_back(static_cast<std::int64_t>(lesson.steps.size()));
+        step_counts.push_back(static_cast<std::int64_t>(lesson.steps.size()));
         gradable.push_back(lesson.gradable_steps());
         begins_at.push_back(lesson.period.begins_at);
         closes_at.push_back(lesson.period.closes_at);
@@ -329,7 +329,7 @@ void write_structure(db::transaction& tx, std::int64_t course_id, const course_s
             submission_limits.push_back(step.max_submissions);
         }
     }
-    tx.exec(upsert_lessons, course_id, ids, modules, positions, titles, amounts, gradable,
+    tx.exec(upsert_lessons, course_id, ids, modules, positions, titles, step_counts, gradable,
         db::timestamp_array(begins_at), db::timestamp_array(closes_at));
     tx.exec(note_disabled_steps, course_id, step_ids, step_enabled);
     tx.exec(upsert_steps, course_id, step_ids, step_lessons, step_positions, blocks, step_gradable, is_first,
@@ -343,12 +343,12 @@ void save_cover(db::transaction& tx, std::int64_t course_id, const structure_fac
         tx.exec(delete_cover, course_id);
         return;
     }
-    const auto made = images::reencode_as_jpeg(cover.file, images::poster_limits);
-    if (made.has_value())
-        tx.exec(upsert_cover, course_id, cover.url, db::bytea_param(*made));
+    const auto jpeg = images::reencode_as_jpeg(cover.file, images::poster_limits);
+    if (jpeg.has_value())
+        tx.exec(upsert_cover, course_id, cover.url, db::bytea_param(*jpeg));
     else
         log::warning("course cover image is invalid",
-            {{"course_id", course_id}, {"reason", made.error().code.message()}});
+            {{"course_id", course_id}, {"reason", jpeg.error().code.message()}});
 }
 
 } // namespace
@@ -388,7 +388,7 @@ async::task<structure_change> structure_store::save_structure(
     const structure_claim& claim, const structure_facts& facts, events::cause cause)
 {
     const std::int64_t course_id = claim.course.course_id;
-    const auto every =
+    const auto interval =
         structure_interval(claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_);
     co_return co_await pool_.transact([&](db::transaction& tx) {
         if (facts.cover)
@@ -401,7 +401,7 @@ async::task<structure_change> structure_store::save_structure(
         std::set<std::int64_t> graded;
         for (const auto& row : tx.exec(read_graded_steps, course_id))
             graded.insert(db::get<std::int64_t>(row, "step_id"));
-        auto change = diff_structure(load_stored_structure(tx, course_id), facts.reading, graded);
+        auto change = diff_structure(load_stored_structure(tx, course_id), facts.snapshot, graded);
 
         if (change.differs || is_first) {
             write_structure(tx, course_id, change.now, is_first);
@@ -413,18 +413,18 @@ async::task<structure_change> structure_store::save_structure(
                 tx.exec(mark_steps_removed, course_id, change.vanished_steps);
         }
         int opaque = 0;
-        std::vector<std::int64_t> shown;
+        std::vector<std::int64_t> readable_lesson_ids;
         for (const auto& lesson : change.now.lessons)
             if (lesson.opaque)
                 ++opaque;
             else
-                shown.push_back(lesson.id);
-        tx.exec(lessons_read, course_id, shown, claim.claimed_at);
+                readable_lesson_ids.push_back(lesson.id);
+        tx.exec(lessons_read, course_id, readable_lesson_ids, claim.claimed_at);
         if (facts.rating)
             tx.exec(record_rating, course_id, facts.rating->average, facts.rating->reviews);
         tx.wake_after_commit(schedule_topic);
-        tx.exec(structure_done, course_id, claim.claimed_at, facts.mark, facts.learners_count, opaque,
-            static_cast<std::int64_t>(every.count()), facts.learners_group, change.vanished_steps,
+        tx.exec(structure_done, course_id, claim.claimed_at, facts.version_tag, facts.learners_count, opaque,
+            static_cast<std::int64_t>(interval.count()), facts.learners_group, change.vanished_steps,
             facts.is_public);
 
         if (change.differs || is_first || db::get<bool>(locked[0], "announce_structure")) {
@@ -456,10 +456,10 @@ async::task<void> structure_store::record_sync_failure(const structure_claim& cl
 }
 
 async::task<void> structure_store::save_course_info(std::int64_t course_id, std::optional<int> learners_count,
-    std::optional<std::int64_t> learners_group, std::string mark)
+    std::optional<std::int64_t> learners_group, std::string version_tag)
 {
     co_await pool_.autocommit([&](db::transaction& tx) {
-        tx.exec(update_course_info, course_id, learners_count, mark, learners_group);
+        tx.exec(update_course_info, course_id, learners_count, version_tag, learners_group);
     });
 }
 

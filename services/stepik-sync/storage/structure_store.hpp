@@ -20,11 +20,11 @@ struct structure_claim
 
 struct structure_facts
 {
-    structure_snapshot reading;
+    structure_snapshot snapshot;
     std::optional<int> learners_count;
     std::optional<std::int64_t> learners_group;
-    bool is_public = false; // anybody can find the course on Stepik
-    std::string mark;       // of the course object, see course_response
+    bool is_public = false;  // anybody can find the course on Stepik
+    std::string version_tag; // of the course object, see course_response
     struct course_cover
     {
         std::string url;
@@ -61,7 +61,7 @@ public:
 
     // Stores the course object that a sweep read. If the course was edited, its structure becomes due.
     async::task<void> save_course_info(std::int64_t course_id, std::optional<int> learners_count,
-        std::optional<std::int64_t> learners_group, std::string mark);
+        std::optional<std::int64_t> learners_group, std::string version_tag);
 
 private:
     db::pool& pool_;

@@ -10,7 +10,7 @@
 namespace coursegate::stepik_sync {
 
 BOOST_DESCRIBE_STRUCT(lookup_claim, (), (stepik_user_id, not_found_count))
-BOOST_DESCRIBE_STRUCT(absence_facts, (), (known, missing, listed, learners))
+BOOST_DESCRIBE_STRUCT(absence_facts, (), (enrolled, missing, listed, learners))
 
 namespace {
 
@@ -145,7 +145,7 @@ constexpr db::statement postpone_course_lookups{"learning.postpone_course_lookup
 
 // Counts only students, although the person looked up may be a teacher.
 constexpr db::statement read_absence{"learning.read_absence", R"(
-    select count(*) filter (where not e.is_teacher)::int as known,
+    select count(*) filter (where not e.is_teacher)::int as enrolled,
       count(*) filter (where not e.is_teacher and e.last_read_at < c.good_sweep_started_at)::int as missing,
       c.students as listed,
       c.learners_count as learners,
@@ -246,23 +246,23 @@ async::task<absence> lookup_store::record_absent(const lookup_claim& claim, base
         claim.course.sweep_every.count() > 0 ? claim.course.sweep_every : sweep_every_;
     co_return co_await pool_.transact([&](db::transaction& tx) {
         const auto row = tx.exec(read_absence, course_id, claim.stepik_user_id)[0];
-        absence out = absence::remembered;
+        absence out = absence::recorded;
         if (db::get<bool>(row, "was_enrolled")) {
             auto facts = db::read<absence_facts>(row);
             if (!is_absence_plausible(facts)) {
                 tx.exec(deprioritize_lookup, course_id, claim.stepik_user_id);
-                return absence::doubted;
+                return absence::implausible;
             }
             tx.exec(clear_doubted_absences, course_id);
             if (tx.exec(mark_left, course_id, claim.stepik_user_id, requested_at).empty()) {
                 tx.exec(delete_lookup, course_id, claim.stepik_user_id);
-                return absence::remembered;
+                return absence::recorded;
             }
-            events::student_left left;
-            left.course_id = course_id;
-            left.stepik_user_id = claim.stepik_user_id;
-            left.left_at = requested_at;
-            outbox::add(tx, "stepik-sync", left);
+            events::student_left event;
+            event.course_id = course_id;
+            event.stepik_user_id = claim.stepik_user_id;
+            event.left_at = requested_at;
+            outbox::add(tx, "stepik-sync", event);
             out = absence::left;
         }
         const int not_found_count = claim.not_found_count + 1;

@@ -31,9 +31,9 @@ struct lookup_claim
 
 enum class absence
 {
-    left,       // was enrolled: student_left is published
-    remembered, // was not enrolled, or a newer sync lists the student
-    doubted,    // too many students are missing: retried after the other lookups
+    left,        // was enrolled: student_left is published
+    recorded,    // was not enrolled, or a newer sync lists the student
+    implausible, // too many students are missing: retried after the other lookups
 };
 
 class lookup_store

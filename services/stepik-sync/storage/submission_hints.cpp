@@ -81,19 +81,19 @@ constexpr db::statement suspend_hints{"learning.suspend_hints", R"(
 constexpr db::statement delete_old_hints{
     "learning.delete_old_hints", "delete from submission_hints where seen_at < now() - interval '7 days'"};
 
-bool weigh_evidence(db::transaction& tx, std::int64_t course_id, const hint_evidence& evidence)
+bool record_hint_evidence(db::transaction& tx, std::int64_t course_id, const hint_evidence& evidence)
 {
     if (evidence.hits + evidence.misses == 0)
         return false;
     const auto course = tx.exec(lock_miss_score, course_id, evidence.misses);
     if (course.empty())
         return false;
-    const int before = db::get<int>(course[0], "hint_miss_score");
-    const int score = next_miss_score(before, evidence);
+    const int previous_score = db::get<int>(course[0], "hint_miss_score");
+    const int score = next_miss_score(previous_score, evidence);
     const auto suspension = hint_suspension(score, evidence);
     if (suspension)
         tx.exec(suspend_hints, course_id, static_cast<std::int64_t>(suspension->count()));
-    else if (score != before)
+    else if (score != previous_score)
         tx.exec(update_miss_score, course_id, score);
     return suspension.has_value();
 }
@@ -121,7 +121,7 @@ bool save_submission_list(db::transaction& tx, const planned_lesson_poll& poll, 
         hinted = db::column<std::int64_t>(
             tx.exec(insert_hints, course_id, poll.lesson_id, list.new_students), "stepik_user_id");
     // The course is locked before its students, as when a sweep begins or ends.
-    const bool is_suspended = weigh_evidence(tx, course_id, evidence_of(tx, poll, list));
+    const bool is_suspended = record_hint_evidence(tx, course_id, evidence_of(tx, poll, list));
     request_reads(tx, course_id, hinted);
     return is_suspended;
 }
@@ -129,7 +129,7 @@ bool save_submission_list(db::transaction& tx, const planned_lesson_poll& poll, 
 bool record_failed_lesson_poll(db::transaction& tx, const planned_lesson_poll& poll, bool is_outage)
 {
     tx.exec(update_lesson_poll, poll.course.course_id, poll.step_id, poll.listed_at, poll.submission_ids);
-    return weigh_evidence(tx, poll.course.course_id, {.misses = 1, .is_outage = is_outage});
+    return record_hint_evidence(tx, poll.course.course_id, {.misses = 1, .is_outage = is_outage});
 }
 
 void purge_submission_hints(db::transaction& tx)

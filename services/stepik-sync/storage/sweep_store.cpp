@@ -429,7 +429,7 @@ int publish_due_pages(
     return retried;
 }
 
-void record_sweep_metrics(sweep_outcome outcome, std::chrono::duration<double> took)
+void record_sweep_metrics(sweep_outcome outcome, std::chrono::duration<double> elapsed)
 {
     static auto& seconds = metrics::get_histogram("coursegate_stepik_sweep_seconds",
         "Full sweeps of a course", {}, {0.1, 0.3, 1, 3, 10, 30, 60, 120, 300, 600, 1800, 3600, 7200, 21600});
@@ -437,7 +437,7 @@ void record_sweep_metrics(sweep_outcome outcome, std::chrono::duration<double> t
         {{"outcome", std::string(base::name_of(outcome))}})
         .increment();
     if (outcome == sweep_outcome::good)
-        seconds.observe(took);
+        seconds.observe(elapsed);
 }
 
 // True if this transaction ended the sweep.
@@ -459,8 +459,8 @@ bool finish_sweep(db::transaction& tx, const base::uuid& sweep_id, sweep_outcome
     }
     else
         tx.exec(mark_sweep_failed, course_id);
-    const std::chrono::duration<double> took(db::get<double>(row, "seconds"));
-    tx.after_commit([stored_outcome, took] { record_sweep_metrics(stored_outcome, took); });
+    const std::chrono::duration<double> elapsed(db::get<double>(row, "seconds"));
+    tx.after_commit([stored_outcome, elapsed] { record_sweep_metrics(stored_outcome, elapsed); });
     return true;
 }
 
@@ -491,16 +491,16 @@ void mark_page_done(db::transaction& tx, const page_claim& claim, const page_fac
     }
     const int scheduled = db::get<int>(row, "pages_scheduled");
     // After a skipped page only the next one is tried, in case Stepik is down.
-    const int needed =
+    const int last_page_needed =
         pages_to_schedule(claim.page, scheduled, facts.is_skipped ? 0 : db::get<int>(row, "pages_expected"));
-    if (needed <= scheduled)
+    if (last_page_needed <= scheduled)
         return;
-    tx.exec(insert_pages, claim.sweep_id, scheduled + 1, needed);
-    tx.exec(extend_sweep, claim.sweep_id, needed);
+    tx.exec(insert_pages, claim.sweep_id, scheduled + 1, last_page_needed);
+    tx.exec(extend_sweep, claim.sweep_id, last_page_needed);
     tx.wake_after_commit(schedule_topic);
     // Beyond the expected end, pages are discovered one by one. Each takes the place of the page before it,
     // because waiting for the next plan would limit the sweep to one page a second.
-    if (needed == scheduled + 1)
+    if (last_page_needed == scheduled + 1)
         publish_due_pages(tx, claim.course.course_id, 1, db::get<std::int64_t>(row, "term"), cause);
 }
 
@@ -659,7 +659,7 @@ sweep_store::sweep_store(db::pool& pool, settings configuration)
     : pool_(pool), settings_(std::move(configuration))
 {}
 
-async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_call> being_read)
+async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_call> calls_in_flight)
 {
     const std::chrono::duration<double> now = std::chrono::steady_clock::now().time_since_epoch();
     co_return co_await pool_.transact([&](db::transaction& tx) {
@@ -673,7 +673,7 @@ async::task<schedule_report> sweep_store::run_schedule_tick(std::set<planned_cal
             if (course.is_sweep_due)
                 run.start_sweep(course_id);
         const auto demand = read_polling_demand(
-            tx, courses, {settings_.requests_per_second, settings_.concurrency}, being_read);
+            tx, courses, {settings_.requests_per_second, settings_.concurrency}, calls_in_flight);
         const auto plan = plan_calls(demand.courses, demand.budget, rotation_, now.count());
         run.execute_plan(plan, demand, courses);
         rotation_ = plan.rotation; // if the transaction fails, a course loses one turn
@@ -719,7 +719,7 @@ async::task<std::optional<page_claim>> sweep_store::claim_sweep_page(
         if (rows.empty())
             return std::nullopt;
         page_claim claim;
-        claim.claimed_here = std::chrono::steady_clock::now();
+        claim.claimed_at_steady = std::chrono::steady_clock::now();
         claim.claimed_at = db::get<base::time_point>(rows[0], "claimed_at");
         claim.sweep_id = event.sweep_id;
         claim.page = event.page;

@@ -29,13 +29,13 @@ struct page_claim
     bool is_first_sweep = false;
     std::optional<int> learners_count{}; // as the course last said
     bool was_unhealthy = false;          // the connection's health has an error to clear if this page works
-    base::time_point claimed_at{};       // the database's clock at claimed_here
-    std::chrono::steady_clock::time_point claimed_here{};
+    base::time_point claimed_at{};       // the database's clock at claimed_at_steady
+    std::chrono::steady_clock::time_point claimed_at_steady{};
 
     // Converts this process's steady time to database time, which orders rows read by different instances.
     base::time_point database_time(std::chrono::steady_clock::time_point time) const
     {
-        return claimed_at + std::chrono::duration_cast<base::duration>(time - claimed_here);
+        return claimed_at + std::chrono::duration_cast<base::duration>(time - claimed_at_steady);
     }
 };
 
@@ -77,9 +77,9 @@ public:
     sweep_store(db::pool& pool, settings configuration);
 
     // One tick of the schedule, one transaction: takes or renews the lease and, when this instance leads,
-    // starts what is due and plans the next calls, leaving out the students in `being_read`. After a crash,
+    // starts what is due and plans the next calls, leaving out the students in `calls_in_flight`. After a crash,
     // the next tick of any instance finds the same things due. Ticks of one instance must not overlap.
-    async::task<schedule_report> run_schedule_tick(std::set<planned_call> being_read = {});
+    async::task<schedule_report> run_schedule_tick(std::set<planned_call> calls_in_flight = {});
 
     async::task<void> choose_discovery(); // discovery_store.hpp
     // Deletes old sweeps, requests and cooldowns. Safe on any instance at any time.

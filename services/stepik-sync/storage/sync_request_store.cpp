@@ -104,8 +104,10 @@ async::task<request_claim> request_store::begin_request(
         if (tx.exec(start_check, request.course_id, request.stepik_user_id, request.request_id, cooldown)
                 .empty())
         {
-            const auto left = tx.exec(read_check, request.course_id, request.stepik_user_id, cooldown);
-            const int seconds = left.empty() ? 0 : std::max(0, db::get<int>(left[0], "seconds_left"));
+            const auto cooldown_rows =
+                tx.exec(read_check, request.course_id, request.stepik_user_id, cooldown);
+            const int seconds =
+                cooldown_rows.empty() ? 0 : std::max(0, db::get<int>(cooldown_rows[0], "seconds_left"));
             finish_and_publish_response(tx, request,
                 {sync_outcome::cooldown,
                     "Progress was just refreshed. Try again in " + std::to_string(seconds) + " s."},

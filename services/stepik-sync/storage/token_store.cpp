@@ -123,9 +123,9 @@ async::task<std::optional<stored_tokens>> token_store::find(std::int64_t stepik_
         const auto id = std::to_string(stepik_user_id);
         const char* const table = out->refresh_count > 0 ? refreshed_table : sign_in_table;
         const auto decrypt = [&](const char* column) {
-            const auto box = db::get_bytes(rows[0], column);
-            const auto token = keys_.decrypt({table, column, id}, box);
-            out->is_unreadable |= !token.has_value() && !box.empty();
+            const auto ciphertext = db::get_bytes(rows[0], column);
+            const auto token = keys_.decrypt({table, column, id}, ciphertext);
+            out->is_unreadable |= !token.has_value() && !ciphertext.empty();
             return token.has_value() ? *token : base::secret();
         };
         out->access = decrypt("access_token_ciphertext");
@@ -170,12 +170,12 @@ async::task<void> token_store::discard_tokens_and_notify(const stored_tokens& to
             events::notification_requested notification(events::sender::reply(),
                 db::get<base::uuid>(row, "user_id"),
                 "stepik-connection/" + base::to_string(tokens.connection_id),
-                texts::say("Reconnect your Stepik account"),
-                texts::say(
+                texts::msg("Reconnect your Stepik account"),
+                texts::msg(
                     "We can no longer see your progress on Stepik. Your unlocked videos are still available. "
                     "Reconnect Stepik to unlock new ones."));
             notification.course_id = db::get<std::int64_t>(row, "course_id");
-            notification.set_link("/connect/stepik", texts::say("Connect Stepik"));
+            notification.set_link("/connect/stepik", texts::msg("Connect Stepik"));
             outbox::add(tx, "stepik-sync", notification);
         }
     });

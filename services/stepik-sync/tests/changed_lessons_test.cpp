@@ -27,11 +27,11 @@ std::vector<step_result> row_with_open_steps(const std::vector<std::int64_t>& op
 std::map<std::int64_t, lesson_steps> course_with_tasks(
     std::set<std::int64_t> tasks, std::set<std::int64_t> gone = {})
 {
-    lesson_steps l;
-    l.tasks = std::move(tasks);
-    l.gone = std::move(gone);
-    l.read_at = noon;
-    return {{edited_lesson, l}};
+    lesson_steps lesson;
+    lesson.tasks = std::move(tasks);
+    lesson.removed_steps = std::move(gone);
+    lesson.read_at = noon;
+    return {{edited_lesson, lesson}};
 }
 
 struct evaluation
@@ -45,10 +45,10 @@ struct evaluation
 evaluation evaluate(const std::vector<step_result>& steps,
     const std::map<std::int64_t, lesson_steps>& lessons, std::optional<base::time_point> listed_at = {})
 {
-    read_context r;
-    r.read_at = noon + 5min;
-    r.previous = listed_at;
-    const auto d = evaluate_lessons(steps, {}, {}, r, lessons_changed_since(steps, listed_at, lessons));
+    read_context context;
+    context.read_at = noon + 5min;
+    context.previous = listed_at;
+    const auto d = evaluate_lessons(steps, {}, {}, context, lessons_changed_since(steps, listed_at, lessons));
     const auto& s = d.changes.at(0).state;
     return {s.passed, d.undecided, s.steps_passed, s.steps_total, s.missing_steps};
 }

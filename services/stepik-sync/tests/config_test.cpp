@@ -8,13 +8,13 @@ using namespace coursegate::stepik_sync;
 TEST_CASE("everything has a default")
 {
     runtime::environment env(std::vector<std::pair<std::string, std::string>>{});
-    const auto c = read_config(env);
+    const auto config = read_config(env);
     env.throw_if_errors();
-    CHECK(c.stepik_url == "https://stepik.org");
-    CHECK(c.requests_per_second == 2);
-    CHECK(c.concurrency == 2);
-    CHECK(c.sweep_every.count() == 300);
-    CHECK_FALSE(c.sweep_interval_seconds);
+    CHECK(config.stepik_url == "https://stepik.org");
+    CHECK(config.requests_per_second == 2);
+    CHECK(config.concurrency == 2);
+    CHECK(config.sweep_every.count() == 300);
+    CHECK_FALSE(config.sweep_interval_seconds);
 }
 
 TEST_CASE("all configuration errors are reported together")
@@ -26,9 +26,9 @@ TEST_CASE("all configuration errors are reported together")
         env.throw_if_errors();
         FAIL("no fault was found");
     }
-    catch (const base::bad_configuration& e) {
+    catch (const base::bad_configuration& error) {
         for (const char* name :
             {"STEPIK_URL", "STEPIK_CONCURRENCY", "STEPIK_SWEEP_SECONDS", "STEPIK_REQUESTS_PER_SECOND"})
-            CHECK_THAT(std::string(e.what()), Catch::Contains(name));
+            CHECK_THAT(std::string(error.what()), Catch::Contains(name));
     }
 }

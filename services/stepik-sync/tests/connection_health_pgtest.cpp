@@ -22,11 +22,11 @@ struct health_world : world
 {
     void deliver_course_connected()
     {
-        events::course_connected e;
-        e.course_id = stub_stepik::course_id;
-        e.source = "admin";
-        const auto envelope = events::wrap("web-gateway", e);
-        run_on_loop([&]() { return one->deliver(envelope); });
+        events::course_connected event;
+        event.course_id = stub_stepik::course_id;
+        event.source = "admin";
+        const auto envelope = events::wrap("web-gateway", event);
+        run_on_loop([&]() { return first_instance->deliver(envelope); });
         deliver_work();
         run_schedule_tick();
         deliver_work();
@@ -72,8 +72,8 @@ TEST_CASE_METHOD(health_world, "what is wrong is logged, the secret and the toke
     connect_course("w0rds-of-today");
     stub.overrides["/api/course-grades"] = {stub_stepik::error_response(403, "token-1 of w0rds-of-today")};
     deliver_course_connected();
-    REQUIRE(stub.tokens_given.size() == 1);
-    REQUIRE(stub.tokens_given[0] == "token-1");
+    REQUIRE(stub.issued_access_tokens.size() == 1);
+    REQUIRE(stub.issued_access_tokens[0] == "token-1");
     CHECK(log.has("grade_book_not_visible"));
     CHECK_FALSE(log.has("w0rds-of-today"));
     CHECK_FALSE(log.has("token-1"));
@@ -100,11 +100,11 @@ TEST_CASE_METHOD(health_world, "a secret encrypted with another key")
 {
     const base::keyring others(base::secret(base::to_base64(std::string(32, 'x'))));
     const std::string row = std::to_string(stub_stepik::course_id);
-    const auto box =
+    const auto ciphertext =
         others.encrypt({"catalog.courses", "stepik_client_secret_ciphertext", row}, base::secret("secret"));
     static constexpr db::statement update{
         "test.update", "update catalog.courses set stepik_client_secret_ciphertext = $1"};
-    database.owner().transact([&](db::transaction& tx) { tx.exec(update, db::bytea_param(box)); });
+    database.owner().transact([&](db::transaction& tx) { tx.exec(update, db::bytea_param(ciphertext)); });
     deliver_course_connected();
     CHECK(problem_names() == "unreadable_key");
     CHECK(stub.total_calls() == 0);
@@ -159,12 +159,12 @@ TEST_CASE_METHOD(health_world, "a lasting Stepik outage is reported")
 TEST_CASE_METHOD(health_world, "a pause that Stepik asked for is shown while it lasts")
 {
     initial_sync();
-    run_on_loop([&]() { return one->budget.pause(std::chrono::seconds(60)); });
-    run_on_loop([&]() { return one->watch.evaluate_all(); });
+    run_on_loop([&]() { return first_instance->budget.pause(std::chrono::seconds(60)); });
+    run_on_loop([&]() { return first_instance->monitor.evaluate_all(); });
     CHECK(problem_names() == "rate_limited");
     CHECK(query_value("select ok from v_course_health") == "t");
     sql("update call_budgets set paused_until = now()");
-    run_on_loop([&]() { return one->watch.evaluate_all(); });
+    run_on_loop([&]() { return first_instance->monitor.evaluate_all(); });
     CHECK(problem_names().empty());
 }
 
@@ -179,10 +179,10 @@ TEST_CASE_METHOD(health_world, "sweeps that stopped are noticed by time alone")
 {
     stub.add_student(ann);
     initial_sync();
-    run_on_loop([&]() { return one->watch.evaluate_all(); });
+    run_on_loop([&]() { return first_instance->monitor.evaluate_all(); });
     CHECK(problem_names().empty());
     sql("update courses set good_sweep_ended_at = now() - interval '20 minutes'");
-    run_on_loop([&]() { return one->watch.evaluate_all(); });
+    run_on_loop([&]() { return first_instance->monitor.evaluate_all(); });
     CHECK(problem_names() == "sweep_too_old");
     run_full_sweep();
     CHECK(problem_names().empty());
@@ -196,7 +196,7 @@ TEST_CASE_METHOD(health_world, "a daemon that is gone is noticed by the view its
     sql("update course_health set checked_at = now() - interval '10 minutes'");
     CHECK(query_value("select ok from v_course_health") == "f");
     CHECK_THAT(first_problem(), Catch::Contains("the sync service has not responded since"));
-    run_on_loop([&]() { return one->watch.evaluate_all(); });
+    run_on_loop([&]() { return first_instance->monitor.evaluate_all(); });
     CHECK(query_value("select ok from v_course_health") == "t");
 }
 

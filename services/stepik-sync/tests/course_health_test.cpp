@@ -16,15 +16,15 @@ namespace {
 
 connection_facts healthy_facts()
 {
-    connection_facts f;
-    f.token = token_state::ok;
-    f.can_view_grades = true;
-    f.has_learners_group = true;
-    f.connected_at = noon - 24h;
-    f.last_good_sweep_at = noon - 2min;
-    f.structure_synced_at = noon - 1h;
-    f.lessons = 49;
-    return f;
+    connection_facts facts;
+    facts.token = token_state::ok;
+    facts.can_view_grades = true;
+    facts.has_learners_group = true;
+    facts.connected_at = noon - 24h;
+    facts.last_good_sweep_at = noon - 2min;
+    facts.structure_synced_at = noon - 1h;
+    facts.lessons = 49;
+    return facts;
 }
 
 } // namespace
@@ -36,9 +36,9 @@ TEST_CASE("a healthy connection has no problems")
 
 TEST_CASE("a course that was just connected is not unhealthy yet")
 {
-    connection_facts f;
-    f.connected_at = noon - 10s;
-    CHECK(diagnose_connection(f, noon).empty());
+    connection_facts facts;
+    facts.connected_at = noon - 10s;
+    CHECK(diagnose_connection(facts, noon).empty());
 }
 
 TEST_CASE("each problem has its message")
@@ -59,19 +59,19 @@ TEST_CASE("each problem has its message")
         {"learners_not_visible", "student list", false, [](auto& f) { f.has_learners_group = false; }},
         {"stepik_unreachable",
             "since 2026-01-02 11:58 UTC. We retry automatically, and no progress is lost. (no route)", true,
-            [](auto& f) {
-                f.failed_calls = 3;
-                f.failing_since = noon - 2min;
-                f.last_error = "no route";
+            [](auto& facts) {
+                facts.failed_calls = 3;
+                facts.failing_since = noon - 2min;
+                facts.last_error = "no route";
             }},
         {"rate_limited", "resumes 2026-01-02 12:01 UTC", false,
             [](auto& f) { f.rate_limited_until = noon + 1min; }},
         {"rate_limited", "resumes 2026-01-02 13:00 UTC", true,
             [](auto& f) { f.rate_limited_until = noon + 1h; }},
         {"rate_limited", "resumes 2026-01-02 12:01 UTC", true,
-            [](auto& f) {
-                f.rate_limited_until = noon + 1min;
-                f.last_good_sweep_at = noon - 9min;
+            [](auto& facts) {
+                facts.rate_limited_until = noon + 1min;
+                facts.last_good_sweep_at = noon - 9min;
             }},
         {"structure_empty", "no lessons", true, [](auto& f) { f.lessons = 0; }},
         {"sweep_too_old", "sync ran 2026-01-02 11:40 UTC", true,
@@ -85,55 +85,55 @@ TEST_CASE("each problem has its message")
         {"rows_skipped", "3 rows", false, [](auto& f) { f.skipped_rows = 3; }},
         {"students_missing", "30 students are missing", true, [](auto& f) { f.unconfirmed_absences = 30; }},
     };
-    for (const auto& c : cases) {
-        INFO(c.name << ": " << c.expected_text);
-        auto f = healthy_facts();
-        c.mutate(f);
-        const auto found = diagnose_connection(f, noon);
+    for (const auto& test_case : cases) {
+        INFO(test_case.name << ": " << test_case.expected_text);
+        auto facts = healthy_facts();
+        test_case.mutate(facts);
+        const auto found = diagnose_connection(facts, noon);
         REQUIRE(found.size() == 1);
-        CHECK(found[0].name == c.name);
-        CHECK_THAT(in_english(found[0].message), Catch::Contains(c.expected_text));
-        CHECK(in_english(found[0].message).ends_with(f.failed_calls > 0 ? ". (no route)" : "."));
-        CHECK(found[0].blocking == c.blocking);
+        CHECK(found[0].name == test_case.name);
+        CHECK_THAT(in_english(found[0].message), Catch::Contains(test_case.expected_text));
+        CHECK(in_english(found[0].message).ends_with(facts.failed_calls > 0 ? ". (no route)" : "."));
+        CHECK(found[0].blocking == test_case.blocking);
     }
 }
 
 TEST_CASE("transient conditions are not problems")
 {
-    auto f = healthy_facts();
-    f.failed_calls = 2; // a hiccup
-    f.rate_limited_until = noon - 1s;
-    f.last_good_sweep_at = noon - 10min;
-    CHECK(diagnose_connection(f, noon).empty());
+    auto facts = healthy_facts();
+    facts.failed_calls = 2; // a hiccup
+    facts.rate_limited_until = noon - 1s;
+    facts.last_good_sweep_at = noon - 10min;
+    CHECK(diagnose_connection(facts, noon).empty());
 
-    f.last_good_sweep_at = noon - 5h; // a big course's sweep that is making progress
-    f.sweep_running = true;
-    CHECK_FALSE(diagnose_connection(f, noon).empty()); // a small course's would never end
-    f.expected_pages = 5000;
-    CHECK(diagnose_connection(f, noon).empty());
+    facts.last_good_sweep_at = noon - 5h; // a big course's sweep that is making progress
+    facts.sweep_running = true;
+    CHECK_FALSE(diagnose_connection(facts, noon).empty()); // a small course's would never end
+    facts.expected_pages = 5000;
+    CHECK(diagnose_connection(facts, noon).empty());
 }
 
 TEST_CASE("a sweep is overdue only if no known problem blocks it")
 {
-    auto f = healthy_facts();
-    CHECK(sweep_overdue_by(f, noon) == 0s);
-    f.last_good_sweep_at = noon - 20min;
-    CHECK(sweep_overdue_by(f, noon) == 15min);
-    f.sweep_running = true;
-    CHECK(sweep_overdue_by(f, noon) == 12min);
-    f.expected_pages = 100;
-    CHECK(sweep_overdue_by(f, noon) == 0s);
-    f.sweep_running = false;
-    f.token = token_state::wrong_secret; // its author has to do something
-    CHECK(sweep_overdue_by(f, noon) == 0s);
+    auto facts = healthy_facts();
+    CHECK(sweep_overdue_by(facts, noon) == 0s);
+    facts.last_good_sweep_at = noon - 20min;
+    CHECK(sweep_overdue_by(facts, noon) == 15min);
+    facts.sweep_running = true;
+    CHECK(sweep_overdue_by(facts, noon) == 12min);
+    facts.expected_pages = 100;
+    CHECK(sweep_overdue_by(facts, noon) == 0s);
+    facts.sweep_running = false;
+    facts.token = token_state::wrong_secret; // its author has to do something
+    CHECK(sweep_overdue_by(facts, noon) == 0s);
 }
 
 TEST_CASE("a paused course reports only the pause")
 {
-    connection_facts f;
-    f.is_paused = true;
-    f.token = token_state::wrong_secret;
-    const auto found = diagnose_connection(f, noon);
+    connection_facts facts;
+    facts.is_paused = true;
+    facts.token = token_state::wrong_secret;
+    const auto found = diagnose_connection(facts, noon);
     REQUIRE(found.size() == 1);
     CHECK(found[0].name == "paused");
     CHECK_FALSE(found[0].blocking);
@@ -141,10 +141,10 @@ TEST_CASE("a paused course reports only the pause")
 
 TEST_CASE("many absent steps are counted, not all listed")
 {
-    auto f = healthy_facts();
+    auto facts = healthy_facts();
     for (int i = 1; i <= 8; ++i)
-        f.ungraded_step_ids.push_back({"Loops", i});
-    const auto found = diagnose_connection(f, noon);
+        facts.ungraded_step_ids.push_back({"Loops", i});
+    const auto found = diagnose_connection(facts, noon);
     REQUIRE(found.size() == 1);
     CHECK_THAT(
         in_english(found[0].message), Catch::Contains("8 tasks") && Catch::Contains("step 5; and 3 more."));

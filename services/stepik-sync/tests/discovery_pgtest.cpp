@@ -33,7 +33,7 @@ struct idle_course : polling_fixture
 
     void choose_discovery()
     {
-        run_on_loop([&] { return one->sweeps.choose_discovery(); });
+        run_on_loop([&] { return first_instance->sweeps.choose_discovery(); });
     }
 
     void poll_until_idle()
@@ -41,7 +41,7 @@ struct idle_course : polling_fixture
         int calls = 0;
         do {
             calls = stub.total_calls();
-            run_poller_tick(*one);
+            run_poller_tick(*first_instance);
         } while (stub.total_calls() > calls);
     }
 

@@ -27,7 +27,7 @@ struct roster_world : world
     }
     void enqueue_and_look_up()
     {
-        run_on_loop([&]() { return one->emails.enqueue_new_accounts(); });
+        run_on_loop([&]() { return first_instance->emails.enqueue_new_accounts(); });
         run_lookups();
     }
     int count_member_searches() { return stub.calls["/api/members"]; }
@@ -72,7 +72,7 @@ TEST_CASE_METHOD(roster_world, "email lookups publish matches and remember misse
     const int before = count_member_searches();
     run_lookups();
     CHECK(count_member_searches() == before + 8); // linked accounts are not looked up
-    run_on_loop([&]() { return one->emails.purge_obsolete_lookups(); });
+    run_on_loop([&]() { return first_instance->emails.purge_obsolete_lookups(); });
     CHECK(query_value("select count(*) from email_lookups") == "2");
 }
 
@@ -96,13 +96,13 @@ TEST_CASE_METHOD(
 TEST_CASE_METHOD(roster_world, "an account that changes during its lookup is looked up again")
 {
     add_account("dan@example.org");
-    run_on_loop([&]() { return one->emails.enqueue_new_accounts(); });
-    const auto claim = run_on_loop([&]() { return one->emails.claim_next_lookup(); });
+    run_on_loop([&]() { return first_instance->emails.enqueue_new_accounts(); });
+    const auto claim = run_on_loop([&]() { return first_instance->emails.claim_next_lookup(); });
     REQUIRE(claim);
     sql("update accounts.users set email = 'ann@example.org', updated_at = clock_timestamp()");
-    run_on_loop([&]() { return one->emails.enqueue_new_accounts(); });
+    run_on_loop([&]() { return first_instance->emails.enqueue_new_accounts(); });
     const email_search nobody;
-    run_on_loop([&]() { return one->emails.save_search_result(*claim, nobody); });
+    run_on_loop([&]() { return first_instance->emails.save_search_result(*claim, nobody); });
     run_lookups();
     CHECK(take_events({"stepik_account_found"}).size() == 1);
 }

@@ -29,14 +29,15 @@ struct instance
           budget(ex, pool, stepik_budget(5000, 8, name)), gate(ex, pool, budget, 8),
           stepik(ex, web, budget, client_settings(stepik_url), &gate),
           health(pool, std::chrono::seconds(300)), structure(pool, std::chrono::seconds(300)),
-          sweeps(pool, sweep_settings(name)), requests(pool, std::chrono::seconds(30)), watch(health),
+          sweeps(pool, sweep_settings(name)), requests(pool, std::chrono::seconds(30)), monitor(health),
           students(pool, std::chrono::seconds(300)), emails(pool, std::chrono::seconds(300)),
           tokens(pool, keyring),
           reader(stepik, pool, tokens, keyring,
               {.client_id = "sign-in", .client_secret = base::secret("sign-in-secret")}),
-          people(stepik, reader, students, emails, structure, watch, keyring),
-          on_page(stepik, sweeps, structure, watch, keyring), on_structure(stepik, structure, watch, keyring),
-          on_connected(structure), on_sync(reader, requests, shares, watch)
+          student_lookups(stepik, reader, students, emails, structure, monitor, keyring),
+          on_page(stepik, sweeps, structure, monitor, keyring),
+          on_structure(stepik, structure, monitor, keyring), on_connected(structure),
+          on_sync(reader, requests, shares, monitor)
     {}
 
     static stepik_client::settings client_settings(const std::string& url)
@@ -64,12 +65,12 @@ struct instance
     sweep_store sweeps;
     request_store requests;
     request_shares shares{5000};
-    connection_monitor watch;
+    connection_monitor monitor;
     lookup_store students;
     email_store emails;
     token_store tokens;
     student_reader reader;
-    lookups people;
+    lookups student_lookups;
     on_sweep_page_due on_page;
     on_structure_sync_due on_structure;
     on_course_connected on_connected;
@@ -114,7 +115,7 @@ public:
                     {21, {{210, "sql"}, {211, "sql"}, {212, "number"}}, false}}}};
         database.owner().execute_plain("set search_path = learning");
         testkit::run(loop, [this]() { return stub.server().start(); });
-        one = add_instance("one");
+        first_instance = add_instance("one");
         connect_course("secret");
     }
 
@@ -129,7 +130,7 @@ public:
     base::keyring keys;
     stub_stepik stub;
     std::vector<std::unique_ptr<instance>> instances;
-    instance* one = nullptr;
+    instance* first_instance = nullptr;
 
     instance* add_instance(const std::string& name)
     {
@@ -149,7 +150,7 @@ public:
         std::optional<int> sweep_interval_seconds = {})
     {
         const std::string row = std::to_string(stub_stepik::course_id);
-        const auto box =
+        const auto ciphertext =
             keys.encrypt({"catalog.courses", "stepik_client_secret_ciphertext", row}, base::secret(secret));
         static constexpr db::statement insert{"test.insert", R"(
     insert into catalog.courses (course_id, title, state, source, stepik_client_id,
@@ -159,7 +160,8 @@ public:
       stepik_client_secret_ciphertext = excluded.stepik_client_secret_ciphertext,
       sweep_interval_seconds = excluded.sweep_interval_seconds)"};
         database.owner().transact([&](db::transaction& tx) {
-            tx.exec(insert, stub_stepik::course_id, state, db::bytea_param(box), sweep_interval_seconds);
+            tx.exec(
+                insert, stub_stepik::course_id, state, db::bytea_param(ciphertext), sweep_interval_seconds);
         });
     }
 
@@ -170,12 +172,13 @@ public:
             "insert into accounts.stepik_connections"
             " values ($1, gen_random_uuid(), now(), $2, $3, 'infinity')"};
         stub.access_tokens[token] = stub.refresh_tokens[token] = student;
-        const auto box = [&](const char* column) {
+        const auto encrypt_token = [&](const char* column) {
             return db::bytea_param(keys.encrypt(
                 {"accounts.stepik_connections", column, std::to_string(student)}, base::secret(token)));
         };
         database.owner().transact([&](db::transaction& tx) {
-            tx.exec(insert, student, box("access_token_ciphertext"), box("refresh_token_ciphertext"));
+            tx.exec(insert, student, encrypt_token("access_token_ciphertext"),
+                encrypt_token("refresh_token_ciphertext"));
         });
     }
 
@@ -207,10 +210,11 @@ public:
         });
     }
 
-    void run_schedule_tick(instance* on = nullptr)
+    void run_schedule_tick(instance* daemon = nullptr)
     {
-        run_on_loop(
-            [&]() -> async::task<void> { co_await (on == nullptr ? one : on)->sweeps.run_schedule_tick(); });
+        run_on_loop([&]() -> async::task<void> {
+            co_await (daemon == nullptr ? first_instance : daemon)->sweeps.run_schedule_tick();
+        });
     }
 
     // Delivers the daemon's own messages until there are none; returns how many.
@@ -222,7 +226,7 @@ public:
             if (due.empty())
                 return delivered;
             for (const auto& e : due) {
-                run_on_loop([&]() { return one->deliver(e.envelope); });
+                run_on_loop([&]() { return first_instance->deliver(e.envelope); });
                 ++delivered;
             }
         }
@@ -258,7 +262,8 @@ public:
     }
     void run_lookups()
     {
-        run_on_loop([&]() { return one->people.run_due_lookups(std::chrono::seconds(20)); });
+        run_on_loop(
+            [&]() { return first_instance->student_lookups.run_due_lookups(std::chrono::seconds(20)); });
     }
 
     std::vector<nlohmann::json> take_pass_events()

@@ -42,7 +42,7 @@ struct free_course : world
     }
     std::error_code poll_student()
     {
-        return run_on_loop([&] { return poll_on(one); });
+        return run_on_loop([&] { return poll_on(first_instance); });
     }
 
     std::string stored_progress_source() { return query_value("select progress_source from courses"); }
@@ -130,12 +130,12 @@ TEST_CASE_METHOD(free_course, "only an explicit response makes a connected stude
 TEST_CASE_METHOD(free_course, "two instances refresh a student's token once", "[free]")
 {
     run_lookups();
-    auto* const two = add_instance("two");
+    auto* const second_instance = add_instance("two");
     stub.access_tokens.clear();
     stub.calls.clear();
     run_on_loop([&]() -> async::task<void> {
         async::task_group both(loop.get_executor());
-        for (auto* process : {one, two})
+        for (auto* process : {first_instance, second_instance})
             both.spawn("test.read", [this, process]() -> async::task<void> { co_await poll_on(process); });
         co_await both.close(false);
     });
@@ -152,7 +152,7 @@ TEST_CASE_METHOD(free_course, "two instances refresh a student's token once", "[
 
     sql("update accounts.users set stepik_user_id = null, stepik_verified_at = null");
     CHECK(poll_student() == stepik_errc::not_connected);
-    run_on_loop([&] { return one->tokens.delete_unlinked(); });
+    run_on_loop([&] { return first_instance->tokens.delete_unlinked(); });
     CHECK(query_value("select count(*) from student_tokens") == "0");
 }
 
@@ -296,7 +296,7 @@ TEST_CASE_METHOD(free_course, "neither a clean stop nor a wrong key loses a stud
             refreshing.set();
             co_await stopping.wait_for(std::chrono::hours(1));
         };
-        background.spawn("test.read", [this]() -> async::task<void> { co_await poll_on(one); });
+        background.spawn("test.read", [this]() -> async::task<void> { co_await poll_on(first_instance); });
         co_await refreshing.wait_for(std::chrono::hours(1));
         stopping.set(); // the stub resumes only after close() has cancelled the sync
         co_await background.close();

@@ -13,22 +13,22 @@ namespace {
 
 grade_row row_with(std::uint8_t mark, std::optional<base::time_point> viewed)
 {
-    grade_row r;
-    r.user = 1;
-    r.results_digest[0] = mark;
-    r.last_viewed = viewed;
-    return r;
+    grade_row row;
+    row.user = 1;
+    row.results_digest[0] = mark;
+    row.last_viewed = viewed;
+    return row;
 }
 
 known_row known_with(std::uint8_t mark, std::optional<base::time_point> viewed)
 {
-    known_row k;
+    known_row stored_row;
     digest d{};
     d[0] = mark;
-    k.results_digest = d;
-    k.last_viewed = viewed;
-    k.last_read_at = noon;
-    return k;
+    stored_row.results_digest = d;
+    stored_row.last_viewed = viewed;
+    stored_row.last_read_at = noon;
+    return stored_row;
 }
 
 } // namespace

@@ -17,28 +17,28 @@ constexpr std::int64_t judged_lesson = 7;
 
 step_result make_result(std::int64_t step, bool passed, std::int64_t of_lesson = judged_lesson)
 {
-    step_result r;
-    r.lesson_id = of_lesson;
-    r.step_id = step;
-    r.is_passed = passed;
-    return r;
+    step_result result;
+    result.lesson_id = of_lesson;
+    result.step_id = step;
+    result.is_passed = passed;
+    return result;
 }
 
-read_context read_context_at(base::time_point t, std::optional<base::time_point> previous = {})
+read_context read_context_at(base::time_point read_at, std::optional<base::time_point> previous = {})
 {
-    read_context r;
-    r.read_at = t;
-    r.previous = previous;
-    return r;
+    read_context context;
+    context.read_at = read_at;
+    context.previous = previous;
+    return context;
 }
 
 using states = std::map<std::int64_t, lesson_state>;
 
-states apply_lesson_changes(states known, const row_decision& d)
+states apply_lesson_changes(states stored_states, const row_decision& decision)
 {
-    for (const auto& c : d.changes)
-        known[c.lesson_id] = c.state;
-    return known;
+    for (const auto& c : decision.changes)
+        stored_states[c.lesson_id] = c.state;
+    return stored_states;
 }
 
 } // namespace
@@ -47,7 +47,7 @@ TEST_CASE("when a lesson is passed, case by case")
 {
     struct row
     {
-        const char* what;
+        const char* description;
         std::vector<step_result> steps;
         states known;
         recent_steps young;
@@ -95,18 +95,19 @@ TEST_CASE("when a lesson is passed, case by case")
         {"a result that could not be read holds the lesson back",
             {make_result(0, false), make_result(1, true)}, {}, {}, false, false, false, 1, 2, {}},
     };
-    for (const auto& c : cases) {
-        INFO(c.what);
-        const auto d = evaluate_lessons(c.steps, c.known, c.young, read_context_at(noon, noon - 5min));
-        REQUIRE(d.changes.size() == 1);
-        const auto& change = d.changes.front();
+    for (const auto& test_case : cases) {
+        INFO(test_case.description);
+        const auto decision = evaluate_lessons(
+            test_case.steps, test_case.known, test_case.young, read_context_at(noon, noon - 5min));
+        REQUIRE(decision.changes.size() == 1);
+        const auto& change = decision.changes.front();
         CHECK(change.lesson_id == judged_lesson);
-        CHECK(change.state.passed == c.passed);
-        CHECK(change.newly_passed == c.newly);
-        CHECK(d.undecided == c.undecided);
-        CHECK(change.state.steps_passed == c.steps_passed);
-        CHECK(change.state.steps_total == c.steps_total);
-        CHECK(change.state.missing_steps == c.missing);
+        CHECK(change.state.passed == test_case.passed);
+        CHECK(change.newly_passed == test_case.newly);
+        CHECK(decision.undecided == test_case.undecided);
+        CHECK(change.state.steps_passed == test_case.steps_passed);
+        CHECK(change.state.steps_total == test_case.steps_total);
+        CHECK(change.state.missing_steps == test_case.missing);
     }
 }
 
@@ -177,25 +178,25 @@ TEST_CASE("a delayed decision is made one sweep later, with the timestamps of th
 TEST_CASE("the pass lies between two syncs, bounded by the student's last activity")
 {
     const std::vector<step_result> steps = {make_result(1, true)};
-    const auto clocks = [&](const read_context& r) {
-        return evaluate_lessons(steps, {}, {}, r).changes.at(0).state;
+    const auto clocks = [&](const read_context& context) {
+        return evaluate_lessons(steps, {}, {}, context).changes.at(0).state;
     };
 
     SECTION("the first sync has no lower end")
     {
-        const auto s = clocks(read_context_at(noon));
-        CHECK_FALSE(s.earliest_passed_at);
-        CHECK(s.latest_passed_at == noon);
-        CHECK(s.seen_at == noon);
+        const auto state = clocks(read_context_at(noon));
+        CHECK_FALSE(state.earliest_passed_at);
+        CHECK(state.latest_passed_at == noon);
+        CHECK(state.seen_at == noon);
     }
     SECTION("activity inside the interval is the upper end")
     {
         auto r = read_context_at(noon, noon - 5min);
         r.last_viewed = noon - 2min;
-        const auto s = clocks(r);
-        CHECK(s.earliest_passed_at == noon - 5min);
-        CHECK(s.latest_passed_at == noon - 2min);
-        CHECK(s.seen_at == noon);
+        const auto state = clocks(r);
+        CHECK(state.earliest_passed_at == noon - 5min);
+        CHECK(state.latest_passed_at == noon - 2min);
+        CHECK(state.seen_at == noon);
     }
     SECTION("activity before the interval does not narrow it: the grades were late")
     {
@@ -211,10 +212,10 @@ TEST_CASE("the pass lies between two syncs, bounded by the student's last activi
     }
     SECTION("a course's first sweep finds old passes")
     {
-        auto r = read_context_at(noon);
-        r.backfill = true;
-        r.last_viewed = noon - 24h * 90;
-        const auto s = clocks(r);
+        auto context = read_context_at(noon);
+        context.backfill = true;
+        context.last_viewed = noon - 24h * 90;
+        const auto s = clocks(context);
         CHECK(s.backfill);
         CHECK(s.latest_passed_at == noon - 24h * 90);
     }

@@ -97,11 +97,11 @@ TEST_CASE_METHOD(
     CHECK(take_events({"student_enrolled"}).size() == 1);
     REQUIRE(take_pass_events().size() == 1);
     // And followed from then on, by one call a sweep.
-    const int asked = stub.single_lookups;
+    const int lookups_before = stub.single_lookups;
     stub.pass_lesson(ann, 10);
     sweep_and_look_up();
     CHECK(take_pass_events().size() == 1);
-    CHECK(stub.single_lookups == asked + 1);
+    CHECK(stub.single_lookups == lookups_before + 1);
     CHECK(departed_students().empty());
 }
 
@@ -136,7 +136,7 @@ TEST_CASE_METHOD(absence_world, "accounts that are not enrolled are remembered, 
     CHECK(take_events({"student_left"}).empty()); // a student who was never enrolled has not left
 
     sql("delete from accounts.users");
-    run_on_loop([&]() { return one->students.purge_obsolete_lookups(); });
+    run_on_loop([&]() { return first_instance->students.purge_obsolete_lookups(); });
     CHECK(query_value("select count(*) from lookups") == "0");
 }
 
@@ -167,7 +167,7 @@ TEST_CASE_METHOD(absence_world, "a gradebook that is suddenly empty makes nobody
     initial_sync();
     take_events();
     stub.learners_count = 30;
-    stub.arrange = [](std::vector<const stub_stepik::student*>& rows) { rows.clear(); };
+    stub.modify_rows = [](std::vector<const stub_stepik::student*>& rows) { rows.clear(); };
     auto students = std::exchange(stub.students, {}); // nor has anybody a row
     for (int i = 0; i < 3; ++i)
         sweep_and_look_up();
@@ -180,7 +180,7 @@ TEST_CASE_METHOD(absence_world, "a gradebook that is suddenly empty makes nobody
     SECTION("the rights are back")
     {
         stub.students = std::move(students);
-        stub.arrange = nullptr;
+        stub.modify_rows = nullptr;
         sweep_and_look_up();
         CHECK(problem_names().empty());
         CHECK(take_events({"student_enrolled"}).empty());
@@ -190,7 +190,7 @@ TEST_CASE_METHOD(absence_world, "a gradebook that is suddenly empty makes nobody
         stub.learners_count = 0;
         sweep_and_look_up();
         CHECK(query_value("select count(*) from v_enrollments where left_at is not null") == "30");
-        run_on_loop([&]() { return one->watch.evaluate_all(); });
+        run_on_loop([&]() { return first_instance->monitor.evaluate_all(); });
         CHECK(problem_names().empty());
     }
 }
@@ -254,7 +254,7 @@ TEST_CASE_METHOD(absence_world, "staff first seen by a refresh are looked up aga
     check.course_id = stub_stepik::course_id;
     check.stepik_user_id = ben;
     check.requested_by = "student";
-    run_on_loop([&]() { return one->deliver(events::wrap("web-gateway", check)); });
+    run_on_loop([&]() { return first_instance->deliver(events::wrap("web-gateway", check)); });
     CHECK(query_value("select is_teacher from v_enrollments where stepik_user_id = 900000102") == "t");
     stub.remove_student(ben);
     sweep_and_look_up();
@@ -270,7 +270,7 @@ TEST_CASE_METHOD(absence_world, "a page that was read before somebody left does 
     app.course_id = stub_stepik::course_id;
     app.client_id = "client";
     app.client_secret = base::secret("secret");
-    const auto late = run_on_loop([&]() { return one->stepik.fetch_grades_page(app, 1); });
+    const auto late = run_on_loop([&]() { return first_instance->stepik.fetch_grades_page(app, 1); });
     const auto read_at = base::now();
     stub.remove_student(ann);
     sweep_and_look_up();
@@ -280,8 +280,9 @@ TEST_CASE_METHOD(absence_world, "a page that was read before somebody left does 
     rows.rows = &late->page.rows;
     rows.read_at = read_at;
     rows.read_results = parse_results;
-    run_on_loop(
-        [&]() { return one->pool.transact([&](db::transaction& tx) { return save_rows(tx, rows); }); });
+    run_on_loop([&]() {
+        return first_instance->pool.transact([&](db::transaction& tx) { return save_rows(tx, rows); });
+    });
     CHECK(departed_students() == std::to_string(ann));
 }
 
@@ -294,21 +295,21 @@ TEST_CASE_METHOD(absence_world, "departures are detected correctly, however the 
     for (int i = 0; i < 40; ++i)
         stub.add_student(ann + i);
     // Each page is cut from an order of its own.
-    stub.arrange = [&](std::vector<const stub_stepik::student*>& rows) {
+    stub.modify_rows = [&](std::vector<const stub_stepik::student*>& rows) {
         std::shuffle(rows.begin(), rows.end(), random);
     };
     initial_sync();
     run_lookups();
     std::set<std::int64_t> gone;
     for (int round = 0; round < 12; ++round) {
-        const auto who = ann + static_cast<std::int64_t>(random() % 40);
-        if (gone.erase(who) > 0)
-            stub.add_student(who);
-        else if (query_value(
-                     "select count(*) from enrollments where stepik_user_id = " + std::to_string(who)) == "1")
+        const auto student_id = ann + static_cast<std::int64_t>(random() % 40);
+        if (gone.erase(student_id) > 0)
+            stub.add_student(student_id);
+        else if (query_value("select count(*) from enrollments where stepik_user_id = " +
+                             std::to_string(student_id)) == "1")
         {
-            gone.insert(who);
-            stub.remove_student(who);
+            gone.insert(student_id);
+            stub.remove_student(student_id);
         }
         sweep_and_look_up();
         std::string expected;

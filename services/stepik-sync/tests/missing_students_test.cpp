@@ -9,8 +9,8 @@ TEST_CASE("which absences are plausible")
 {
     struct row
     {
-        const char* what;
-        int known, missing, listed;
+        const char* description;
+        int enrolled, missing, listed;
         std::optional<int> learners;
         bool believable;
     };
@@ -26,14 +26,14 @@ TEST_CASE("which absences are plausible")
         {"the only student is not listed", 1, 1, 0, 1, false},
         {"the course does not say", 3, 3, 0, {}, false},
     };
-    for (const auto& c : cases) {
-        INFO(c.what);
-        absence_facts f;
-        f.known = c.known;
-        f.missing = c.missing;
-        f.listed = c.listed;
-        f.learners = c.learners;
-        CHECK(is_absence_plausible(f) == c.believable);
+    for (const auto& test_case : cases) {
+        INFO(test_case.description);
+        absence_facts facts;
+        facts.enrolled = test_case.enrolled;
+        facts.missing = test_case.missing;
+        facts.listed = test_case.listed;
+        facts.learners = test_case.learners;
+        CHECK(is_absence_plausible(facts) == test_case.believable);
     }
 }
 

@@ -32,20 +32,21 @@ struct polling_fixture : world
             time);
     }
 
-    student_ids planned_students(const std::set<planned_call>& being_read = {})
+    student_ids planned_students(const std::set<planned_call>& calls_in_flight = {})
     {
         student_ids out;
-        for (const auto& r :
-            run_on_loop([&]() { return one->sweeps.run_schedule_tick(being_read); }).student_polls)
+        for (const auto& r : run_on_loop([&]() {
+                 return first_instance->sweeps.run_schedule_tick(calls_in_flight);
+             }).student_polls)
             out.push_back(r.stepik_user_id);
         return out;
     }
 
     // One tick, and the syncs that it has started.
-    void run_poller_tick(instance& on)
+    void run_poller_tick(instance& daemon)
     {
-        submission_reader submissions{on.stepik, on.pool, keys};
-        poller schedule{on.sweeps, on.reader, submissions, on.pool};
+        submission_reader submissions{daemon.stepik, daemon.pool, keys};
+        poller schedule{daemon.sweeps, daemon.reader, submissions, daemon.pool};
         async::task_group background{loop.get_executor()};
         run_on_loop([&]() { return schedule.tick(background); });
         run_on_loop([&]() { return background.close(false); });

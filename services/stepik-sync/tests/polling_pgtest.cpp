@@ -47,11 +47,11 @@ TEST_CASE_METHOD(polling_world, "the leader reads a student for ten minutes afte
     stub.pass_step(ann, 102);
     run_poller_tick(*add_instance("follower"));
     CHECK(stub.single_lookups == 0);
-    run_poller_tick(*one);
+    run_poller_tick(*first_instance);
     CHECK(stub.single_lookups == 1);
     CHECK(take_pass_events().size() == 1);
     backdate_students("9 minutes");
-    run_poller_tick(*one);
+    run_poller_tick(*first_instance);
     CHECK(stub.single_lookups == 2);
     CHECK(take_pass_events().empty());
     backdate_students("1 minute");
@@ -100,28 +100,28 @@ TEST_CASE_METHOD(polling_world, "a failed sync is repeated later, and loses noth
     CAPTURE(row);
     stub.overrides["/api/course-grades"] = {http::response::text(
         row.empty() ? 400 : 200, R"({"meta": {"has_next": false}, "course-grades": [)" + row + "]}")};
-    run_poller_tick(*one);
+    run_poller_tick(*first_instance);
     backdate_students("4 seconds");
     CHECK(planned_students().empty());
     backdate_students("30 seconds");
-    run_poller_tick(*one);
+    run_poller_tick(*first_instance);
     CHECK(take_pass_events().size() == 1);
 }
 
 TEST_CASE_METHOD(
     polling_world, "the sweep interval follows a course's activity, unless it is set", "[polling]")
 {
-    CHECK_FALSE(is_swept_after(60, one->sweeps));
-    CHECK(is_swept_after(90, one->sweeps));
+    CHECK_FALSE(is_swept_after(60, first_instance->sweeps));
+    CHECK(is_swept_after(90, first_instance->sweeps));
     sql("update catalog.courses set connected_at = now() - interval '1 hour'");
-    CHECK_FALSE(is_swept_after(270, one->sweeps));
-    CHECK(is_swept_after(300, one->sweeps));
+    CHECK_FALSE(is_swept_after(270, first_instance->sweeps));
+    CHECK(is_swept_after(300, first_instance->sweeps));
     solve(ann, 101);
-    CHECK(is_swept_after(90, one->sweeps));
+    CHECK(is_swept_after(90, first_instance->sweeps));
 
     auto settings = instance::sweep_settings("one");
     settings.sweep_interval_seconds = 300;
-    sweep_store with_setting{one->pool, settings};
+    sweep_store with_setting{first_instance->pool, settings};
     CHECK_FALSE(is_swept_after(270, with_setting));
     CHECK(is_swept_after(300, with_setting));
     connect_course("secret", "connected", 60);
@@ -132,7 +132,7 @@ TEST_CASE_METHOD(polling_world, "a small course's sweep does not queue behind a 
 {
     auto settings = instance::sweep_settings("one");
     settings.requests_per_second = 2;
-    sweep_store sweeps{one->pool, settings};
+    sweep_store sweeps{first_instance->pool, settings};
     const auto sent = [&] {
         run_on_loop([&]() { return sweeps.run_schedule_tick(); });
         std::string out;
@@ -164,7 +164,8 @@ TEST_CASE_METHOD(polling_world,
         "values (900000101, gen_random_uuid(), now())");
     CHECK(planned_students().empty());
     backdate_students("100 hours");
-    const auto readings = run_on_loop([&]() { return one->sweeps.run_schedule_tick(); }).student_polls;
+    const auto readings =
+        run_on_loop([&]() { return first_instance->sweeps.run_schedule_tick(); }).student_polls;
     REQUIRE(readings.size() == 1);
     database.owner().transact([&](db::transaction& tx) { record_poll(tx, readings[0], false); });
     backdate_students("4 minutes"); // ten intervals of 90 s would be 15 minutes
@@ -191,12 +192,12 @@ TEST_CASE_METHOD(
     polling_world, "a long gradebook with few accounts is swept only in the background", "[polling]")
 {
     sql("update courses set last_page = 1500");
-    run_on_loop([&] { return one->sweeps.choose_discovery(); });
+    run_on_loop([&] { return first_instance->sweeps.choose_discovery(); });
     backdate_students("1 minute");
     backdate("sweeps", {"started_at"}, "5 minutes");
     auto settings = instance::sweep_settings("one");
     settings.requests_per_second = 2;
-    sweep_store sweeps{one->pool, settings};
+    sweep_store sweeps{first_instance->pool, settings};
     const auto tick = [&] {
         sql("update sweep_pages set done_at = now() where sent_at is not null");
         return run_on_loop([&] { return sweeps.run_schedule_tick(); }).student_polls.size();
@@ -216,11 +217,11 @@ TEST_CASE_METHOD(
     request.request_id = base::new_uuid();
     request.course_id = stub_stepik::course_id;
     request.stepik_user_id = ann;
-    run_on_loop([&] { return one->requests.fail_request(request, "calls are paused", {}); });
+    run_on_loop([&] { return first_instance->requests.fail_request(request, "calls are paused", {}); });
     stub.overrides["/api/course-grades"] = {stub_stepik::error_response(400, "no")};
     for (const std::size_t passes : {0U, 1U}) {
         backdate_students("1 hour");
-        run_poller_tick(*one);
+        run_poller_tick(*first_instance);
         CHECK(take_pass_events().size() == passes);
     }
     backdate_students("10 minutes");

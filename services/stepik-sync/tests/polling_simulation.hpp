@@ -142,14 +142,14 @@ private:
     void poll(simulated_course& course, simulated_course::student& student)
     {
         student.is_queued = true;
-        const auto go_on = [&] { poll(course, student); };
+        const auto poll_again = [&] { poll(course, student); };
         if (!course.shape.has_gradebook && student.token_expires_at <= now_) {
             student.token_expires_at = now_ + simulated_course::token_seconds;
-            enqueue("token refresh", go_on);
+            enqueue("token refresh", poll_again);
         }
         else if (!course.shape.has_gradebook && student.enrollment_due_at <= now_) {
             student.enrollment_due_at = now_ + enrollment_check_seconds;
-            enqueue("enrollment", go_on);
+            enqueue("enrollment", poll_again);
         }
         else
             enqueue(student.known.is_active ? "active student" : "inactive student", [&] {

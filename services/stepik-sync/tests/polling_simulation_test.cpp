@@ -31,14 +31,16 @@ void check_waits(unsigned seeds, const std::vector<promised_wait>& school)
     for (const auto& kind : calls)
         UNSCOPED_INFO(kind.first << ": " << 100 * kind.second / (2 * simulated_course::duration * seeds)
                                  << " % of the budget");
-    for (std::size_t n = 0; n < all.size(); ++n) {
-        auto& waits = all[n];
+    for (std::size_t course_index = 0; course_index < all.size(); ++course_index) {
+        auto& waits = all[course_index];
         std::ranges::sort(waits);
-        CAPTURE(shapes[n].students, shapes[n].has_gradebook, shapes[n].has_submissions);
+        CAPTURE(shapes[course_index].students, shapes[course_index].has_gradebook,
+            shapes[course_index].has_submissions);
         // Eight hours, 3 % of the students in each, and three lessons in a visit.
-        REQUIRE(waits.size() == Approx(8 * 0.03 * 3 * shapes[n].students * seeds).epsilon(0.2).margin(20));
-        CHECK(waits[waits.size() / 2] <= school[n].max_median);
-        CHECK(waits[waits.size() * 95 / 100] <= school[n].max_p95);
+        REQUIRE(waits.size() ==
+                Approx(8 * 0.03 * 3 * shapes[course_index].students * seeds).epsilon(0.2).margin(20));
+        CHECK(waits[waits.size() / 2] <= school[course_index].max_median);
+        CHECK(waits[waits.size() * 95 / 100] <= school[course_index].max_p95);
         CHECK(std::isfinite(waits.back()));
     }
 }

@@ -13,7 +13,7 @@ TEST_CASE("a course or a person gets half of the budget of ten seconds")
     student_request next{1, 1};
     CHECK_FALSE(shares.try_admit(next, true));
     CHECK(shares.try_admit({2, 2}, true));
-    next.at += std::chrono::seconds(10);
+    next.received_at += std::chrono::seconds(10);
     CHECK(shares.try_admit(next, true));
 }
 

@@ -92,26 +92,26 @@ TEST_CASE("teachers and students who never opened the course are listed among th
 
 TEST_CASE("the digest is of the results alone")
 {
-    auto a = grades_page_body(
+    auto original = grades_page_body(
         R"({"user":1,"results":{"7-1":{"step_id":5,"is_passed":true}},"score":1,"last_viewed":null})");
-    auto b = grades_page_body(
+    auto same_results = grades_page_body(
         R"({"user":2,"results":{"7-1":{"step_id":5,"is_passed":true}} , "score":2.5,"last_viewed":"2026-01-01T00:00:00Z"})");
-    auto c = grades_page_body(
+    auto other_results = grades_page_body(
         R"({"user":1,"results":{"7-1":{"step_id":5,"is_passed":false}},"score":1,"last_viewed":null})");
-    const auto first = parse_page(a).rows.at(0).results_digest;
-    CHECK(first == parse_page(b).rows.at(0).results_digest);
-    CHECK(first != parse_page(c).rows.at(0).results_digest);
+    const auto first = parse_page(original).rows.at(0).results_digest;
+    CHECK(first == parse_page(same_results).rows.at(0).results_digest);
+    CHECK(first != parse_page(other_results).rows.at(0).results_digest);
 }
 
 TEST_CASE("the layout is the set of steps, whatever their positions and outcomes")
 {
-    auto a = grades_page_body(
+    auto original = grades_page_body(
         R"({"user":1,"results":{"7-1":{"step_id":5,"is_passed":true},"7-2":{"step_id":6,"is_passed":true}}})");
     auto moved = grades_page_body(
         R"({"user":1,"results":{"7-2":{"step_id":5,"is_passed":false},"7-1":{"step_id":6,"is_passed":true}}})");
     auto more = grades_page_body(
         R"({"user":1,"results":{"7-1":{"step_id":5,"is_passed":true},"7-2":{"step_id":6,"is_passed":true},"8-1":{"step_id":7,"is_passed":true}}})");
-    const auto layout = results_of(a).layout;
+    const auto layout = results_of(original).layout;
     CHECK(layout == results_of(moved).layout);
     CHECK(layout != results_of(more).layout);
 }
@@ -192,14 +192,14 @@ TEST_CASE("results in every tolerable form")
         "7-3":{"step_id":8,"is_passed":null},
         "7-4":{"step_id":5,"is_passed":false},
         "12-1":{"step_id":9,"is_passed":false,"first_success":null,"extra":[[]]}}})");
-    const auto r = results_of(body);
-    CHECK(r.malformed == 0);
-    REQUIRE(r.steps.size() == 4); // step 5 moved: it is there twice, and passed
-    CHECK(r.steps[0].step_id == 5);
-    CHECK(r.steps[0].is_passed);
-    CHECK(r.steps[1].is_passed);
-    CHECK_FALSE(r.steps[2].is_passed);
-    CHECK(r.steps[3].lesson_id == 12);
+    const auto results = results_of(body);
+    CHECK(results.malformed == 0);
+    REQUIRE(results.steps.size() == 4); // step 5 moved: it is there twice, and passed
+    CHECK(results.steps[0].step_id == 5);
+    CHECK(results.steps[0].is_passed);
+    CHECK(results.steps[1].is_passed);
+    CHECK_FALSE(results.steps[2].is_passed);
+    CHECK(results.steps[3].lesson_id == 12);
 }
 
 TEST_CASE("an entry that can't be read holds its lesson back and is counted")
@@ -210,11 +210,11 @@ TEST_CASE("an entry that can't be read holds its lesson back and is counted")
         INFO(entry);
         auto body = grades_page_body(
             R"({"user":1,"results":{"7-1":)" + entry + R"(,"7-2":{"step_id":6,"is_passed":true}}})");
-        const auto r = results_of(body);
-        CHECK(r.malformed == 1);
-        REQUIRE(r.steps.size() == 2);
-        CHECK(std::count_if(
-                  r.steps.begin(), r.steps.end(), [](const step_result& s) { return s.is_passed; }) == 1);
+        const auto results = results_of(body);
+        CHECK(results.malformed == 1);
+        REQUIRE(results.steps.size() == 2);
+        CHECK(std::count_if(results.steps.begin(), results.steps.end(),
+                  [](const step_result& s) { return s.is_passed; }) == 1);
     }
 }
 
@@ -236,14 +236,14 @@ TEST_CASE("the recorded course object shows our missing permissions")
     const auto courses = parse_courses(body);
     REQUIRE(courses.has_value());
     REQUIRE(courses->items.size() == 1);
-    const auto& c = courses->items[0];
-    CHECK(c.id == 247644);
-    CHECK(c.sections.size() == 13);
-    CHECK(c.can_view_grades == false);
-    CHECK_FALSE(c.learners_group);
-    CHECK(c.is_public);
-    CHECK(c.learners_count);
-    CHECK_FALSE(c.version_tag.empty());
+    const auto& course = courses->items[0];
+    CHECK(course.id == 247644);
+    CHECK(course.sections.size() == 13);
+    CHECK(course.can_view_grades == false);
+    CHECK_FALSE(course.learners_group);
+    CHECK(course.is_public);
+    CHECK(course.learners_count);
+    CHECK_FALSE(course.version_tag.empty());
 }
 
 TEST_CASE("a course's mark differs when it was edited and only then")
@@ -277,26 +277,26 @@ TEST_CASE("a course's mark differs when it was edited and only then")
 TEST_CASE("recorded sections, units, lessons and steps are read")
 {
     auto sections = read_fixture("sections.json");
-    const auto s = parse_sections(sections);
-    REQUIRE(s.has_value());
-    CHECK(s->items.at(0).id == 561993);
-    CHECK(s->items.at(0).position == 2);
-    CHECK(s->items.at(0).units.size() == 10);
-    CHECK_FALSE(s->items.at(0).title.empty());
+    const auto parsed_sections = parse_sections(sections);
+    REQUIRE(parsed_sections.has_value());
+    CHECK(parsed_sections->items.at(0).id == 561993);
+    CHECK(parsed_sections->items.at(0).position == 2);
+    CHECK(parsed_sections->items.at(0).units.size() == 10);
+    CHECK_FALSE(parsed_sections->items.at(0).title.empty());
 
     auto units = read_fixture("units.json");
-    const auto u = parse_units(units);
-    REQUIRE(u.has_value());
-    CHECK(u->items.at(0).id == 1881160);
-    CHECK(u->items.at(0).lesson > 0);
-    CHECK(u->items.at(0).position);
+    const auto parsed_units = parse_units(units);
+    REQUIRE(parsed_units.has_value());
+    CHECK(parsed_units->items.at(0).id == 1881160);
+    CHECK(parsed_units->items.at(0).lesson > 0);
+    CHECK(parsed_units->items.at(0).position);
 
     auto lessons = read_fixture("lessons.not-visible.json");
-    const auto l = parse_lessons(lessons);
-    REQUIRE(l.has_value());
-    CHECK(l->items.at(0).id == 1140055);
-    CHECK(l->items.at(0).steps.empty());
-    CHECK_FALSE(l->items.at(0).is_blank);
+    const auto parsed_lessons = parse_lessons(lessons);
+    REQUIRE(parsed_lessons.has_value());
+    CHECK(parsed_lessons->items.at(0).id == 1140055);
+    CHECK(parsed_lessons->items.at(0).steps.empty());
+    CHECK_FALSE(parsed_lessons->items.at(0).is_blank);
 
     auto steps = read_fixture("steps.quiz.json");
     const auto st = parse_steps(steps);
@@ -321,10 +321,10 @@ TEST_CASE("objects without an id are counted and left out")
 
 TEST_CASE("tokens")
 {
-    const auto t = parse_token(read_fixture("token.json"));
-    REQUIRE(t.has_value());
-    CHECK(t->access_token == "ACCESS_TOKEN");
-    CHECK(t->expires_in.count() == 36000);
+    const auto token = parse_token(read_fixture("token.json"));
+    REQUIRE(token.has_value());
+    CHECK(token->access_token == "ACCESS_TOKEN");
+    CHECK(token->expires_in.count() == 36000);
     CHECK(parse_token(R"({"access_token":"x"})")->expires_in.count() == 600);
     CHECK(parse_token(R"({"access_token":"x","expires_in":12.7})")->expires_in.count() == 12);
     for (const char* bad :
@@ -352,8 +352,8 @@ TEST_CASE("a rating is read from its summary, and a number outside 1 to 5 is non
     const auto read = parse_ratings(body);
     REQUIRE(read.has_value());
     std::vector<double> averages;
-    for (const auto& one : read->items)
-        averages.push_back(one.average);
+    for (const auto& rating : read->items)
+        averages.push_back(rating.average);
     CHECK(averages == std::vector<double>{4.825, 5, 0, 0});
     CHECK(read->items[0].reviews == 40);
 }

@@ -9,26 +9,27 @@ using namespace coursegate::stepik_sync;
 TEST_CASE_METHOD(
     world, "one instance leads; another takes over with a higher term and the former leader writes nothing")
 {
-    auto* two = add_instance("two");
-    const auto first = run_on_loop([&]() { return one->sweeps.run_schedule_tick(); });
+    auto* second_instance = add_instance("two");
+    const auto first = run_on_loop([&]() { return first_instance->sweeps.run_schedule_tick(); });
     CHECK(first.is_leader);
     CHECK(first.structures_due == 1);
-    const auto second = run_on_loop([&]() { return two->sweeps.run_schedule_tick(); });
+    const auto second = run_on_loop([&]() { return second_instance->sweeps.run_schedule_tick(); });
     CHECK_FALSE(second.is_leader);
     CHECK(second.structures_due == 0);
 
     sql("update leases set held_until = now() - interval '1 second'"); // the first one hangs
-    const auto taken = run_on_loop([&]() { return two->sweeps.run_schedule_tick(); });
+    const auto taken = run_on_loop([&]() { return second_instance->sweeps.run_schedule_tick(); });
     CHECK(taken.is_leader);
     CHECK(taken.term == first.term + 1);
     sql("update courses set structure_read_at = now(), sweep_due_at = now()");
-    const auto late = run_on_loop([&]() { return one->sweeps.run_schedule_tick(); }); // and wakes up
+    const auto late =
+        run_on_loop([&]() { return first_instance->sweeps.run_schedule_tick(); }); // and wakes up
     CHECK_FALSE(late.is_leader);
     CHECK(query_value("select count(*) from sweeps") == "0");
 
-    run_on_loop([&]() { return two->sweeps.release_leadership(); });
+    run_on_loop([&]() { return second_instance->sweeps.release_leadership(); });
     CHECK(run_on_loop([&]() {
-        return one->sweeps.run_schedule_tick();
+        return first_instance->sweeps.run_schedule_tick();
     }).is_leader); // no waiting after a clean stop
 }
 
@@ -37,7 +38,7 @@ TEST_CASE_METHOD(world, "a tick with nothing due changes nothing")
     stub.add_student(ann);
     initial_sync();
     take_events();
-    const auto report = run_on_loop([&]() { return one->sweeps.run_schedule_tick(); });
+    const auto report = run_on_loop([&]() { return first_instance->sweeps.run_schedule_tick(); });
     CHECK(report.is_leader);
     CHECK(report.sweeps_begun + report.pages_retried + report.structures_due + report.requests_expired == 0);
     CHECK(take_events().empty());
@@ -67,23 +68,23 @@ TEST_CASE_METHOD(world, "pages whose messages were lost are scheduled again by t
     run_schedule_tick();
     const auto lost = take_events({"sweep_page_due"});
     REQUIRE(lost.size() == 3);
-    run_on_loop([&]() { return one->deliver(lost[1].envelope); }); // one came through
+    run_on_loop([&]() { return first_instance->deliver(lost[1].envelope); }); // one came through
     run_schedule_tick();
     CHECK(take_events({"sweep_page_due"}).empty()); // not yet
     sql("update sweeps set last_progress_at = now() - interval '2 minutes'; "
         "update leases set held_until = now() - interval '1 second'");
-    auto* two = add_instance("two");
-    run_schedule_tick(two);
+    auto* second_instance = add_instance("two");
+    run_schedule_tick(second_instance);
     const auto again = take_events({"sweep_page_due"});
     CHECK(again.size() == 2);
     for (const auto& e : again)
-        run_on_loop([&]() { return two->deliver(e.envelope); });
+        run_on_loop([&]() { return second_instance->deliver(e.envelope); });
     CHECK(query_value("select count(*) from sweeps where outcome = 'good'") == "2");
 
     // The lost ones turn up after all: their term is over, and so is the sweep.
     const int before = stub.grade_calls();
     for (const auto& e : lost)
-        run_on_loop([&]() { return one->deliver(e.envelope); });
+        run_on_loop([&]() { return first_instance->deliver(e.envelope); });
     CHECK(stub.grade_calls() == before);
 }
 
@@ -98,7 +99,7 @@ TEST_CASE_METHOD(world, "a message of an earlier term is void once another leade
     REQUIRE(old.size() == 1);
     sql("update sweeps set term = term + 1");
     const int before = stub.grade_calls();
-    run_on_loop([&]() { return one->deliver(old[0].envelope); });
+    run_on_loop([&]() { return first_instance->deliver(old[0].envelope); });
     CHECK(stub.grade_calls() == before);
 }
 
@@ -112,10 +113,11 @@ TEST_CASE_METHOD(world, "a page whose handler was killed goes on although anothe
     const auto due = take_events({"sweep_page_due"});
     REQUIRE(due.size() == 1);
     const auto event = events::unwrap<events::sweep_page_due>(due[0].envelope).value();
-    REQUIRE(run_on_loop(
-        [&]() { return one->sweeps.claim_sweep_page(event, due[0].envelope.id); })); // and then it was killed
+    REQUIRE(run_on_loop([&]() {
+        return first_instance->sweeps.claim_sweep_page(event, due[0].envelope.id);
+    })); // and then it was killed
     sql("update sweeps set term = term + 1");
-    run_on_loop([&]() { return one->deliver(due[0].envelope); }); // the same message again
+    run_on_loop([&]() { return first_instance->deliver(due[0].envelope); }); // the same message again
     CHECK(query_value("select outcome from sweeps") == "good");
 }
 
@@ -129,7 +131,8 @@ TEST_CASE_METHOD(world, "a claim of a killed instance does not keep its page for
     const auto lost = take_events({"sweep_page_due"});
     REQUIRE(lost.size() == 1);
     const auto event = events::unwrap<events::sweep_page_due>(lost[0].envelope).value();
-    REQUIRE(run_on_loop([&]() { return one->sweeps.claim_sweep_page(event, lost[0].envelope.id); }));
+    REQUIRE(
+        run_on_loop([&]() { return first_instance->sweeps.claim_sweep_page(event, lost[0].envelope.id); }));
     sql("update sweeps set last_progress_at = now() - interval '2 minutes'");
     run_schedule_tick();
     CHECK(take_events({"sweep_page_due"}).empty()); // still claimed
@@ -169,7 +172,7 @@ TEST_CASE_METHOD(world, "obsolete rows are purged")
     sql(R"(
     insert into sync_requests (request_id, course_id, stepik_user_id, requested_by, finished_at, outcome)
     values (gen_random_uuid(), 1, 1, 'x', now() - interval '91 days', 'checked'))");
-    run_on_loop([&]() { return one->sweeps.purge_old_records(); });
+    run_on_loop([&]() { return first_instance->sweeps.purge_old_records(); });
     CHECK(query_value("select count(*) from sweeps") == "1"); // the last one stays: it says when
     CHECK(query_value("select count(*) from sync_requests") == "0");
 }

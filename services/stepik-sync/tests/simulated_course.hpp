@@ -24,7 +24,8 @@ struct course_shape
 
 struct simulated_course
 {
-    static constexpr double duration = 8 * 3600, between_visits = 3600 / 0.03, token_seconds = 36'000;
+    static constexpr double duration = 8 * 3600, mean_seconds_between_visits = 3600 / 0.03,
+                            token_seconds = 36'000;
     static constexpr int page_rows = 20, lesson_count = 50;
 
     struct solved_task
@@ -51,13 +52,13 @@ struct simulated_course
         bool is_queued = false;
     };
 
-    simulated_course(course_shape of, unsigned seed)
-        : shape(of), random(seed), students(static_cast<std::size_t>(of.students))
+    simulated_course(course_shape parameters, unsigned seed)
+        : shape(parameters), random(seed), students(static_cast<std::size_t>(parameters.students))
     {
         for (std::size_t id = 0; id < students.size(); ++id) {
             auto& student = students[id];
             student.known.stepik_user_id = static_cast<std::int64_t>(id);
-            student.active_at = -active_seconds - exponential(between_visits);
+            student.active_at = -active_seconds - exponential(mean_seconds_between_visits);
             student.backoff = inactive_backoff(-student.active_at);
             student.read_at = -uniform() * student.backoff * sweep_interval({}, 0);
             // The more students there are, the more tokens have expired unread.
@@ -70,7 +71,7 @@ struct simulated_course
     // The standard distributions differ between libraries.
     double uniform() { return (static_cast<double>(random()) + 0.5) / 4294967296.0; }
     double exponential(double mean) { return -mean * std::log(uniform()); }
-    std::size_t one_to(std::size_t highest)
+    std::size_t random_up_to(std::size_t highest)
     {
         return 1 + static_cast<std::size_t>(static_cast<double>(highest) * uniform());
     }
@@ -78,11 +79,14 @@ struct simulated_course
     void add_visits(std::size_t id)
     {
         auto& tasks = students[id].tasks;
-        auto lesson_index = one_to(lesson_count), size = one_to(5);
-        for (double at = exponential(between_visits); at < duration; at += exponential(between_visits))
-            for (auto left = one_to(5); left > 0; --left, ++passes, ++lesson_index) {
-                const auto last_task = size > 1 && uniform() < 0.2 ? one_to(size - 1) : size;
-                const auto next_size = one_to(5), end = tasks.size() + size - 1;
+        auto lesson_index = random_up_to(lesson_count), size = random_up_to(5);
+        for (double at = exponential(mean_seconds_between_visits); at < duration;
+            at += exponential(mean_seconds_between_visits))
+            for (auto lessons_left = random_up_to(5); lessons_left > 0;
+                --lessons_left, ++passes, ++lesson_index)
+            {
+                const auto last_task = size > 1 && uniform() < 0.2 ? random_up_to(size - 1) : size;
+                const auto next_size = random_up_to(5), end = tasks.size() + size - 1;
                 for (std::size_t ordinal = 1; ordinal <= size; ++ordinal) {
                     at += exponential(120);
                     tasks.push_back({at, ordinal == size, (ordinal == size ? next_size : size - ordinal) == 1,
@@ -144,8 +148,8 @@ struct simulated_course
         const auto last = due.begin() + std::min(std::ssize(due), count);
         std::partial_sort(due.begin(), last, due.end());
         demand.due_inactive.clear();
-        for (auto one = due.begin(); one != last; ++one)
-            demand.due_inactive.push_back(one->second);
+        for (auto entry = due.begin(); entry != last; ++entry)
+            demand.due_inactive.push_back(entry->second);
     }
 
     // Lessons are read in turn, so the one after the last is the longest unread.

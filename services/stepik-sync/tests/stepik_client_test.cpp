@@ -18,9 +18,9 @@ class unlimited_budget final : public coursegate::budget::rate_limiter
 {
 public:
     async::task<base::result<coursegate::budget::permit>> acquire(
-        coursegate::budget::priority_index l) override
+        coursegate::budget::priority_index priority) override
     {
-        ++entered[static_cast<call_priority>(std::size_t(l))];
+        ++entered[static_cast<call_priority>(std::size_t(priority))];
         if (meanwhile)
             co_await std::exchange(meanwhile, nullptr)();
         ++in_flight;
@@ -28,9 +28,9 @@ public:
         auto hold = std::shared_ptr<void>(nullptr, [this](void*) { --in_flight; });
         co_return coursegate::budget::permit{std::move(hold)};
     }
-    async::task<void> pause(std::chrono::milliseconds d) override
+    async::task<void> pause(std::chrono::milliseconds duration) override
     {
-        pauses.push_back(d);
+        pauses.push_back(duration);
         co_return;
     }
     std::function<async::task<void>()> meanwhile; // happens once, while a call waits for its turn
@@ -48,10 +48,10 @@ struct fixture
         stub.add_student(900000101);
         testkit::run(loop, [this]() { return stub.server().start(); });
         web = std::make_unique<http::client>(loop.get_executor(), stepik_client::http_client_settings());
-        stepik_client::settings s;
-        s.url = stub.url();
-        s.deadline = 5s;
-        client = std::make_unique<stepik_client>(loop.get_executor(), *web, budget, s);
+        stepik_client::settings settings;
+        settings.url = stub.url();
+        settings.deadline = 5s;
+        client = std::make_unique<stepik_client>(loop.get_executor(), *web, budget, settings);
         app.course_id = stub_stepik::course_id;
         app.client_id = "client";
         app.client_secret = base::secret("secret");
@@ -63,9 +63,9 @@ struct fixture
         testkit::run(loop, [this]() { return stub.server().stop(); });
     }
 
-    base::result<grades_response> fetch_grades_page(int n = 1)
+    base::result<grades_response> fetch_grades_page(int page = 1)
     {
-        return testkit::run(loop, [this, n]() { return client->fetch_grades_page(app, n); });
+        return testkit::run(loop, [this, page]() { return client->fetch_grades_page(app, page); });
     }
     base::result<course_response> fetch_course()
     {
@@ -118,13 +118,13 @@ TEST_CASE_METHOD(fixture, "a sweep fetches its token urgently, because a student
 TEST_CASE_METHOD(fixture, "many calls at once fetch one token")
 {
     int done = 0;
-    const auto one = [this, &done]() -> async::task<void> {
+    const auto make_call = [this, &done]() -> async::task<void> {
         const auto response = co_await client->fetch_grades_page(app, 1);
         CHECK(response.has_value());
         ++done;
     };
     for (int i = 0; i < 8; ++i)
-        boost::asio::co_spawn(loop, one, boost::asio::detached);
+        boost::asio::co_spawn(loop, make_call, boost::asio::detached);
     CHECK(testkit::run(loop, [&]() { return testkit::eventually_async(10s, [&] { return done == 8; }); }));
     CHECK(stub.calls["/oauth2/token/"] == 1);
 }
@@ -227,13 +227,13 @@ TEST_CASE_METHOD(fixture, "callers that waited for a token that was not given do
     for (int i = 0; i < 8; ++i)
         stub.overrides["/oauth2/token/"].push_back(stub_stepik::error_response(403, "blocked"));
     int done = 0;
-    const auto one = [this, &done]() -> async::task<void> {
+    const auto make_call = [this, &done]() -> async::task<void> {
         const auto response = co_await client->fetch_grades_page(app, 1);
         CHECK_FALSE(response.has_value());
         ++done;
     };
     for (int i = 0; i < 8; ++i)
-        boost::asio::co_spawn(loop, one, boost::asio::detached);
+        boost::asio::co_spawn(loop, make_call, boost::asio::detached);
     CHECK(testkit::run(loop, [&]() { return testkit::eventually_async(10s, [&] { return done == 8; }); }));
     CHECK(stub.calls["/oauth2/token/"] == 1);
 }
@@ -295,15 +295,15 @@ TEST_CASE_METHOD(fixture, "objects are asked for in batches of at most a hundred
 {
     stub.modules.at(0).lessons.clear();
     std::vector<std::int64_t> ids;
-    stub_stepik::lesson l;
-    l.id = 10;
+    stub_stepik::lesson lesson;
+    lesson.id = 10;
     for (int i = 1; i <= 250; ++i) {
         stub_stepik::step s;
         s.id = i;
-        l.steps.push_back(s);
+        lesson.steps.push_back(s);
         ids.push_back(i);
     }
-    stub.modules[0].lessons.push_back(l);
+    stub.modules[0].lessons.push_back(lesson);
     ids.push_back(7);    // twice
     ids.push_back(9999); // unknown
     const auto steps = testkit::run(loop, [&]() { return client->fetch_steps(app, ids); });
@@ -331,12 +331,12 @@ TEST_CASE_METHOD(fixture, "a single object that fails is isolated and skipped")
 
 TEST_CASE_METHOD(fixture, "the course object")
 {
-    const auto c = fetch_course();
-    REQUIRE(c.has_value());
-    CHECK(c->can_view_grades == true);
-    CHECK(c->learners_group == 12);
-    CHECK(c->learners_count == 1);
-    CHECK(c->sections == std::vector<std::int64_t>{1});
+    const auto course = fetch_course();
+    REQUIRE(course.has_value());
+    CHECK(course->can_view_grades == true);
+    CHECK(course->learners_group == 12);
+    CHECK(course->learners_count == 1);
+    CHECK(course->sections == std::vector<std::int64_t>{1});
 
     stub.overrides["/api/courses"] = {
         http::response::text(200, R"({"meta":{},"courses":[]})", "application/json")};

@@ -82,11 +82,11 @@ TEST_CASE_METHOD(
     run_schedule_tick();
     deliver_work();
     take_events();
-    events::course_connected e;
-    e.course_id = stub_stepik::course_id;
-    e.source = "admin";
-    const auto envelope = events::wrap("web-gateway", e);
-    run_on_loop([&]() { return one->deliver(envelope); });
+    events::course_connected event;
+    event.course_id = stub_stepik::course_id;
+    event.source = "admin";
+    const auto envelope = events::wrap("web-gateway", event);
+    run_on_loop([&]() { return first_instance->deliver(envelope); });
     deliver_work();
     CHECK(take_events({"course_structure_synced"}).size() == 1);
     run_schedule_tick();
@@ -209,13 +209,14 @@ TEST_CASE_METHOD(
     stub.add_student(ann);
     initial_sync();
     sql("update courses set structure_due_at = now()");
-    const auto claim =
-        run_on_loop([&]() { return one->structure.claim_sync(stub_stepik::course_id, base::new_uuid()); });
+    const auto claim = run_on_loop(
+        [&]() { return first_instance->structure.claim_sync(stub_stepik::course_id, base::new_uuid()); });
     REQUIRE(claim);
     stub.find_student(ann).results["20-2"] = {{"step_id", 201}, {"is_passed", false}, {"score", 0}};
     run_full_sweep();
     structure_facts before_the_edit;
-    run_on_loop([&]() { return one->structure.save_structure(*claim, before_the_edit, events::cause{}); });
+    run_on_loop(
+        [&]() { return first_instance->structure.save_structure(*claim, before_the_edit, events::cause{}); });
     CHECK(query_value("select structure_due_at <= now() from courses") == "t");
 }
 
@@ -224,14 +225,14 @@ TEST_CASE_METHOD(structure_world, "a sync that another one overtook changes noth
     run_schedule_tick();
     deliver_work();
     const auto claim = [&] {
-        structure_claim t;
-        t.course.course_id = stub_stepik::course_id;
-        t.claimed_at = base::now() - std::chrono::hours(1);
-        return t;
+        structure_claim stale_claim;
+        stale_claim.course.course_id = stub_stepik::course_id;
+        stale_claim.claimed_at = base::now() - std::chrono::hours(1);
+        return stale_claim;
     }();
     structure_facts empty;
-    const auto change =
-        run_on_loop([&]() { return one->structure.save_structure(claim, empty, events::cause{}); });
+    const auto change = run_on_loop(
+        [&]() { return first_instance->structure.save_structure(claim, empty, events::cause{}); });
     CHECK(change.removed.empty());
     CHECK(query_value("select count(*) from v_structure where is_removed") == "0");
 }

@@ -72,9 +72,9 @@ public:
     std::vector<student> students;
     std::string update_date = "2026-01-01T00:00:00Z";
     std::optional<int> learners_count;
-    std::string cover;                                         // one of `images`; empty: the course has none
-    std::map<std::string, std::string> images;                 // by name
-    std::function<void(std::vector<const student*>&)> arrange; // the rows that a page is cut from
+    std::string cover;                         // one of `images`; empty: the course has none
+    std::map<std::string, std::string> images; // by name
+    std::function<void(std::vector<const student*>&)> modify_rows; // the rows that a page is cut from
 
     struct submission
     {
@@ -92,7 +92,7 @@ public:
     std::function<async::task<void>()> during_grades;
 
     std::map<std::string, int> calls; // by path
-    std::vector<std::string> tokens_given;
+    std::vector<std::string> issued_access_tokens;
     void revoke_tokens() { tokens_.clear(); }
 
     // Students' own tokens, each with its student. A refresh token is valid once.
@@ -193,25 +193,25 @@ private:
     std::vector<http::route> routes()
     {
         std::vector<http::route> out;
-        const auto on = [&out, this](const char* method, const char* pattern,
-                            http::response (stub_stepik::*response)(http::request&)) {
+        const auto add_route = [&out, this](const char* method, const char* pattern,
+                                   http::response (stub_stepik::*response)(http::request&)) {
             out.push_back({method, pattern,
                 [this, response](http::request& request) { return handle(request, response); }});
         };
-        on("POST", "/oauth2/token/", &stub_stepik::serve_token);
-        on("GET", "/api/courses/{id}", &stub_stepik::serve_course);
-        on("GET", "/pictures/{name}", &stub_stepik::serve_image);
-        on("GET", "/api/course-grades", &stub_stepik::serve_grades);
-        on("GET", "/api/members", &stub_stepik::serve_members);
-        on("GET", "/api/users/{id}", &stub_stepik::serve_public_profile);
-        on("GET", "/api/progresses", &stub_stepik::serve_progresses);
-        on("GET", "/api/submissions", &stub_stepik::serve_submissions);
-        on("GET", "/api/attempts", &stub_stepik::serve_attempts);
-        on("GET", "/api/stepics/1", &stub_stepik::serve_current_user);
-        on("GET", "/api/sections", &stub_stepik::serve_sections);
-        on("GET", "/api/units", &stub_stepik::serve_units);
-        on("GET", "/api/lessons", &stub_stepik::serve_lessons);
-        on("GET", "/api/steps", &stub_stepik::serve_steps);
+        add_route("POST", "/oauth2/token/", &stub_stepik::serve_token);
+        add_route("GET", "/api/courses/{id}", &stub_stepik::serve_course);
+        add_route("GET", "/pictures/{name}", &stub_stepik::serve_image);
+        add_route("GET", "/api/course-grades", &stub_stepik::serve_grades);
+        add_route("GET", "/api/members", &stub_stepik::serve_members);
+        add_route("GET", "/api/users/{id}", &stub_stepik::serve_public_profile);
+        add_route("GET", "/api/progresses", &stub_stepik::serve_progresses);
+        add_route("GET", "/api/submissions", &stub_stepik::serve_submissions);
+        add_route("GET", "/api/attempts", &stub_stepik::serve_attempts);
+        add_route("GET", "/api/stepics/1", &stub_stepik::serve_current_user);
+        add_route("GET", "/api/sections", &stub_stepik::serve_sections);
+        add_route("GET", "/api/units", &stub_stepik::serve_units);
+        add_route("GET", "/api/lessons", &stub_stepik::serve_lessons);
+        add_route("GET", "/api/steps", &stub_stepik::serve_steps);
         return out;
     }
 
@@ -249,7 +249,7 @@ private:
             return http::response::json(401, nlohmann::json{{"error", "invalid_client"}});
         const std::string name = "token-" + std::to_string(++last_token_);
         tokens_[name] = true;
-        tokens_given.push_back(name);
+        issued_access_tokens.push_back(name);
         return http::response::json(
             200, nlohmann::json{{"access_token", name}, {"expires_in", token_lifetime},
                      {"token_type", "Bearer"}, {"scope", "read write"}});
@@ -354,8 +354,8 @@ private:
                 !(no_teachers && student.is_teacher && honours_is_teacher))
                 rows.push_back(&student);
         single_lookups += user ? 1 : 0;
-        if (arrange && !user)
-            arrange(rows);
+        if (modify_rows && !user)
+            modify_rows(rows);
         const std::size_t page = std::stoul(request.query.get("page").value_or("1"));
         const std::size_t first = (page - 1) * page_size;
         if (page > 1 && first >= rows.size())
@@ -401,14 +401,14 @@ private:
     }
 
     template <class F>
-    http::response serve_by_ids(http::request& request, const char* name, F each)
+    http::response serve_by_ids(http::request& request, const char* name, F json_of_id)
     {
         const auto ids = request.query.get_all("ids[]");
         if (ids.size() > 100)
             return error_response(414, "too many ids");
         auto list = nlohmann::ordered_json::array();
         for (const auto& id : ids)
-            each(std::stoll(id), list);
+            json_of_id(std::stoll(id), list);
         return json_response(list_page_json(false, name, std::move(list)));
     }
 

@@ -117,10 +117,10 @@ TEST_CASE_METHOD(world, "a reviewed step that is passed with score 0.0 is passed
     stub.add_student(ann);
     initial_sync();
     take_events();
-    auto& r = stub.find_student(ann).results["20-1"];
-    r["is_passed"] = true;
-    r["score"] = 0.0;
-    r["is_review_started"] = true;
+    auto& result = stub.find_student(ann).results["20-1"];
+    result["is_passed"] = true;
+    result["score"] = 0.0;
+    result["is_review_started"] = true;
     run_full_sweep();
     CHECK(student_lesson_pairs(take_pass_events()) == pairs{{ann, 20}});
 }
@@ -185,20 +185,21 @@ TEST_CASE_METHOD(world, "the same page handled twice at the same time publishes 
     run_schedule_tick();
     deliver_work();
     take_events();
-    auto* two = add_instance("two");
+    auto* second_instance = add_instance("two");
     sql("update courses set sweep_due_at = now()");
     run_schedule_tick();
     const auto due = take_events({"sweep_page_due"});
     REQUIRE(due.size() == 1);
     // Both got as far as Stepik's response before either saved: as after a broken connection to the broker.
     const auto event = events::unwrap<events::sweep_page_due>(due[0].envelope).value();
-    const auto claim = run_on_loop([&]() { return one->sweeps.claim_sweep_page(event, due[0].envelope.id); });
+    const auto claim =
+        run_on_loop([&]() { return first_instance->sweeps.claim_sweep_page(event, due[0].envelope.id); });
     REQUIRE(claim);
     application app;
     app.course_id = stub_stepik::course_id;
     app.client_id = "client";
     app.client_secret = base::secret("secret");
-    const auto response = run_on_loop([&]() { return one->stepik.fetch_grades_page(app, 1); });
+    const auto response = run_on_loop([&]() { return first_instance->stepik.fetch_grades_page(app, 1); });
     REQUIRE(response.has_value());
     rows_to_save rows;
     rows.course_id = app.course_id;
@@ -208,13 +209,13 @@ TEST_CASE_METHOD(world, "the same page handled twice at the same time publishes 
     rows.read_results = parse_results;
     int done = 0;
     int published = 0;
-    const auto save = [&](instance* where) -> async::task<void> {
-        const auto saved = co_await where->sweeps.save_page(*claim, true, 20, 0, rows);
+    const auto save = [&](instance* daemon) -> async::task<void> {
+        const auto saved = co_await daemon->sweeps.save_page(*claim, true, 20, 0, rows);
         published += static_cast<int>(saved.rows.passes.size());
         ++done;
     };
-    boost::asio::co_spawn(loop, save(one), boost::asio::detached);
-    boost::asio::co_spawn(loop, save(two), boost::asio::detached);
+    boost::asio::co_spawn(loop, save(first_instance), boost::asio::detached);
+    boost::asio::co_spawn(loop, save(second_instance), boost::asio::detached);
     REQUIRE(run_on_loop([&]() { return testkit::eventually_async(10s, [&] { return done == 2; }); }));
     CHECK(published == 20);
     CHECK(take_pass_events().size() == 20);
@@ -234,15 +235,15 @@ TEST_CASE_METHOD(world, "no page is asked for twice, however often its message c
     const int before = stub.grade_calls();
     auto copy = due[0].envelope;
     copy.id = base::new_uuid(); // scheduled again by a leader that thought it lost
-    auto* two = add_instance("two");
+    auto* second_instance = add_instance("two");
     stub.during_grades = [&]() -> async::task<void> {
-        const auto verdict = co_await two->deliver(copy); // while the first one is at it
+        const auto verdict = co_await second_instance->deliver(copy); // while the first one is at it
         CHECK(verdict.what() == events::verdict::kind::ack);
     };
-    run_on_loop([&]() { return one->deliver(due[0].envelope); });
+    run_on_loop([&]() { return first_instance->deliver(due[0].envelope); });
     stub.during_grades = nullptr;
-    run_on_loop([&]() { return one->deliver(due[0].envelope); });
-    run_on_loop([&]() { return two->deliver(copy); });
+    run_on_loop([&]() { return first_instance->deliver(due[0].envelope); });
+    run_on_loop([&]() { return second_instance->deliver(copy); });
     CHECK(stub.grade_calls() == before + 1);
 }
 
@@ -256,10 +257,11 @@ TEST_CASE_METHOD(world, "after a crash the message of the page may claim it agai
     const auto due = take_events({"sweep_page_due"});
     REQUIRE(due.size() == 1);
     const auto event = events::unwrap<events::sweep_page_due>(due[0].envelope).value();
-    REQUIRE(run_on_loop(
-        [&]() { return one->sweeps.claim_sweep_page(event, due[0].envelope.id); })); // and then it was killed
-    auto* two = add_instance("two");
-    run_on_loop([&]() { return two->deliver(due[0].envelope); });
+    REQUIRE(run_on_loop([&]() {
+        return first_instance->sweeps.claim_sweep_page(event, due[0].envelope.id);
+    })); // and then it was killed
+    auto* second_instance = add_instance("two");
+    run_on_loop([&]() { return second_instance->deliver(due[0].envelope); });
     CHECK(query_value("select outcome from sweeps") == "good");
 }
 
@@ -317,11 +319,11 @@ TEST_CASE_METHOD(world, "a full sweep of a thousand students costs at most 52 ca
     deliver_work(); // the structure, which is read once an hour, is not part of it
     stub.calls.clear();
     stub.revoke_tokens();
-    const auto before = stub.tokens_given.size();
+    const auto before = stub.issued_access_tokens.size();
     run_full_sweep();
     CHECK(query_value("select count(*) from enrollments") == "1000");
     // The revoked token cost one rejected call, which a real sweep does not have.
-    CHECK(stub.tokens_given.size() - before == 1);
+    CHECK(stub.issued_access_tokens.size() - before == 1);
     CHECK(stub.total_calls() - 1 <= 52);
     stub.calls.clear();
     run_full_sweep();
@@ -363,13 +365,13 @@ TEST_CASE_METHOD(world, "an older sync that arrives late undoes nothing")
     stub.during_grades = [this]() -> async::task<void> {
         stub.during_grades = nullptr;
         stub.pass_step(ann, 102);
-        events::sync_requested e;
-        e.request_id = base::new_uuid();
-        e.course_id = stub_stepik::course_id;
-        e.stepik_user_id = ann;
-        e.requested_by = "test";
-        const auto envelope = events::wrap("test", e);
-        co_await one->deliver(envelope);
+        events::sync_requested event;
+        event.request_id = base::new_uuid();
+        event.course_id = stub_stepik::course_id;
+        event.stepik_user_id = ann;
+        event.requested_by = "test";
+        const auto envelope = events::wrap("test", event);
+        co_await first_instance->deliver(envelope);
         // What the page says was read before; only its last byte comes later. Stale responses look the same.
     };
     run_full_sweep();
@@ -389,16 +391,16 @@ TEST_CASE_METHOD(world, "of two concurrent syncs of a new student the newer one 
     app.course_id = stub_stepik::course_id;
     app.client_id = "client";
     app.client_secret = base::secret("secret");
-    const auto older = run_on_loop([&]() { return one->stepik.fetch_grades_page(app, 1); });
+    const auto older = run_on_loop([&]() { return first_instance->stepik.fetch_grades_page(app, 1); });
     stub.pass_step(ann, 101);
-    const auto newer = run_on_loop([&]() { return one->stepik.fetch_grades_page(app, 1); });
+    const auto newer = run_on_loop([&]() { return first_instance->stepik.fetch_grades_page(app, 1); });
     const auto save = [&](const grades_response& response, base::time_point at, results_reader reader) {
         rows_to_save rows;
         rows.course_id = app.course_id;
         rows.rows = &response.page.rows;
         rows.read_at = at;
         rows.read_results = std::move(reader);
-        return one->pool.transact([rows](db::transaction& tx) { return save_rows(tx, rows); });
+        return first_instance->pool.transact([rows](db::transaction& tx) { return save_rows(tx, rows); });
     };
     const auto now = base::now();
     // The older one has found no row of hers, and stands still until the newer one is stored.
@@ -458,7 +460,7 @@ TEST_CASE_METHOD(world, "a page beyond the end that is read before the last one 
     const auto due = take_events({"sweep_page_due"});
     REQUIRE(due.size() == 3);
     for (const int page : {2, 1, 0}) // the first one last
-        run_on_loop([&]() { return one->deliver(due[static_cast<std::size_t>(page)].envelope); });
+        run_on_loop([&]() { return first_instance->deliver(due[static_cast<std::size_t>(page)].envelope); });
     CHECK(query_value("select count(*) from sweeps where outcome = 'good'") == "2");
     CHECK(query_value("select sum(failures) from sweep_pages") == "0");
     CHECK(query_value("select last_page from courses") == "1");
@@ -472,7 +474,7 @@ TEST_CASE_METHOD(world, "a 15-minute pause keeps no message waiting and fails no
     initial_sync();
     sql("update courses set sweep_due_at = now()");
     run_schedule_tick(); // before the pause, during which no page would be sent
-    run_on_loop([&]() { return one->budget.pause(15min); });
+    run_on_loop([&]() { return first_instance->budget.pause(15min); });
     const auto begin = std::chrono::steady_clock::now();
     const int before = stub.total_calls();
     deliver_work();
@@ -587,6 +589,6 @@ TEST_CASE_METHOD(world, "a paused course is left alone, its running sweep ends")
     sql("update courses set sweep_due_at = now(), structure_due_at = now()");
     run_schedule_tick();
     CHECK(take_events({"sweep_page_due", "structure_sync_due"}).empty());
-    run_on_loop([&]() { return one->watch.evaluate_all(); });
+    run_on_loop([&]() { return first_instance->monitor.evaluate_all(); });
     CHECK(problem_names() == "paused");
 }

@@ -8,23 +8,23 @@ struct request_world : world
 {
     events::envelope make_request(std::int64_t student = ann, std::int64_t course = stub_stepik::course_id)
     {
-        events::sync_requested e;
-        e.request_id = base::new_uuid();
-        e.course_id = course;
-        e.stepik_user_id = student;
-        e.requested_by = "student";
-        return events::wrap("web-gateway", e);
+        events::sync_requested event;
+        event.request_id = base::new_uuid();
+        event.course_id = course;
+        event.stepik_user_id = student;
+        event.requested_by = "student";
+        return events::wrap("web-gateway", event);
     }
 
-    nlohmann::json deliver_request(const events::envelope& e)
+    nlohmann::json deliver_request(const events::envelope& envelope)
     {
-        const auto verdict = run_on_loop([&]() { return one->deliver(e); });
+        const auto verdict = run_on_loop([&]() { return first_instance->deliver(envelope); });
         CHECK(verdict.what() == events::verdict::kind::ack);
         auto responses = take_events({"sync_completed"});
         REQUIRE(responses.size() <= 1);
         if (responses.empty())
             return nlohmann::json();
-        CHECK(responses[0].envelope.correlation_id == e.correlation_id);
+        CHECK(responses[0].envelope.correlation_id == envelope.correlation_id);
         return responses[0].data;
     }
 };
@@ -36,15 +36,15 @@ TEST_CASE_METHOD(request_world, "one student is checked with one call and the re
     take_events();
     stub.pass_lesson(ann, 20);
     stub.calls.clear();
-    const auto e = make_request();
-    const auto response = deliver_request(e);
+    const auto envelope = make_request();
+    const auto response = deliver_request(envelope);
     CHECK(response["outcome"] == "checked");
     CHECK(response["newly_passed_lesson_ids"] == nlohmann::json{20});
     CHECK(stub.total_calls() == 1);
     const auto published = take_events({"lesson_passed"});
     REQUIRE(published.size() == 1);
     CHECK(published[0].data["backfill"] == false);
-    CHECK(published[0].envelope.correlation_id == e.correlation_id);
+    CHECK(published[0].envelope.correlation_id == envelope.correlation_id);
     CHECK(query_value("select outcome from v_sync_requests") == "checked");
     run_full_sweep();
     CHECK(take_events({"lesson_passed"}).empty()); // the sweep finds it known
@@ -55,10 +55,10 @@ TEST_CASE_METHOD(request_world, "the same request delivered twice is answered on
     stub.add_student(ann);
     initial_sync();
     take_events();
-    const auto e = make_request();
-    CHECK_FALSE(deliver_request(e).is_null());
+    const auto envelope = make_request();
+    CHECK_FALSE(deliver_request(envelope).is_null());
     stub.calls.clear();
-    CHECK(deliver_request(e).is_null());
+    CHECK(deliver_request(envelope).is_null());
     CHECK(stub.total_calls() == 0);
 }
 
@@ -68,11 +68,12 @@ TEST_CASE_METHOD(
     stub.add_student(ann);
     initial_sync();
     take_events();
-    const auto e = make_request();
-    const auto event = events::unwrap<events::sync_requested>(e).value();
-    const auto claim = run_on_loop([&]() { return one->requests.begin_request(event, events::cause{}); });
+    const auto envelope = make_request();
+    const auto event = events::unwrap<events::sync_requested>(envelope).value();
+    const auto claim =
+        run_on_loop([&]() { return first_instance->requests.begin_request(event, events::cause{}); });
     CHECK_FALSE(claim.is_answered);
-    CHECK(deliver_request(e)["outcome"] == "checked"); // its own first try is no reason for a cooldown
+    CHECK(deliver_request(envelope)["outcome"] == "checked"); // its own first try is no reason for a cooldown
 }
 
 TEST_CASE_METHOD(request_world, "within the cooldown a student is not fetched again")
@@ -171,7 +172,7 @@ TEST_CASE_METHOD(request_world, "a check during a pause is answered at once, and
     stub.add_student(ann);
     initial_sync();
     take_events();
-    run_on_loop([&]() { return one->budget.pause(std::chrono::seconds(60)); });
+    run_on_loop([&]() { return first_instance->budget.pause(std::chrono::seconds(60)); });
     stub.calls.clear();
     const auto begin = std::chrono::steady_clock::now();
     const auto response = deliver_request(make_request());
@@ -184,8 +185,9 @@ TEST_CASE_METHOD(request_world, "a check during a pause is answered at once, and
 TEST_CASE_METHOD(request_world, "an unprocessed request expires with a failure response")
 {
     const auto event = events::unwrap<events::sync_requested>(make_request()).value();
-    run_on_loop(
-        [&]() { return one->requests.begin_request(event, events::cause{}); }); // its message was parked then
+    run_on_loop([&]() {
+        return first_instance->requests.begin_request(event, events::cause{});
+    }); // its message was parked then
     sql("update sync_requests set requested_at = now() - interval '16 minutes'");
     run_schedule_tick();
     const auto responses = take_events({"sync_completed"});

@@ -8,13 +8,13 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-gateway_call build_post_request(std::string path, const telegram_user& who, std::string key)
+gateway_call build_post_request(std::string path, const telegram_user& user, std::string key)
 {
     gateway_call out;
     out.method = "POST";
     out.path = std::move(path);
     out.body = nlohmann::json::object();
-    out.body["telegram_id"] = who.id;
+    out.body["telegram_id"] = user.id;
     out.key = std::move(key);
     return out;
 }
@@ -44,19 +44,19 @@ link_status parse_link_status(const gateway_response& response)
         {"duplicate", link_status::telegram_taken},
         {"has_another_account", link_status::account_taken},
     });
-    const auto why = response.error_code();
+    const auto error_code = response.error_code();
     for (const auto& [slug, meaning] : refusals)
-        if (slug == why)
+        if (slug == error_code)
             return meaning;
     throw_unexpected_response(response);
 }
 
 } // namespace
 
-async::task<link_options> fetch_link_options(gateway_client& gateway, const telegram_user& who,
+async::task<link_options> fetch_link_options(gateway_client& gateway, const telegram_user& user,
     const std::string& bot_username, std::int64_t lesson_id, std::string key)
 {
-    auto call = build_post_request("/v1/telegram-links/pages", who, std::move(key));
+    auto call = build_post_request("/v1/telegram-links/pages", user, std::move(key));
     call.body["bot"] = bot_username;
     if (lesson_id > 0)
         call.body["lesson_id"] = lesson_id;
@@ -73,10 +73,10 @@ async::task<link_options> fetch_link_options(gateway_client& gateway, const tele
     co_return out;
 }
 
-async::task<code_email_status> send_verification_code(gateway_client& gateway, const telegram_user& who,
+async::task<code_email_status> send_verification_code(gateway_client& gateway, const telegram_user& user,
     const std::string& email, const std::string& language, std::string key)
 {
-    auto call = build_post_request("/v1/telegram-links/emails", who, std::move(key));
+    auto call = build_post_request("/v1/telegram-links/emails", user, std::move(key));
     call.body["email"] = email;
     call.body["language"] = language;
     const auto response = co_await gateway.call(std::move(call));
@@ -91,11 +91,11 @@ async::task<code_email_status> send_verification_code(gateway_client& gateway, c
     throw_unexpected_response(response);
 }
 
-async::task<link_result> link_account(gateway_client& gateway, const telegram_user& who, proof_kind by,
+async::task<link_result> link_account(gateway_client& gateway, const telegram_user& user, proof_kind by,
     const std::string& value, const std::string& language, std::string key)
 {
-    auto call = build_post_request("/v1/telegram-links", who, std::move(key));
-    call.body["username"] = who.username;
+    auto call = build_post_request("/v1/telegram-links", user, std::move(key));
+    call.body["username"] = user.username;
     call.body[std::string(proof_name(by))] = value;
     call.body["language"] = language;
     if (by == proof_kind::token || by == proof_kind::phone)
@@ -110,10 +110,10 @@ async::task<link_result> link_account(gateway_client& gateway, const telegram_us
         out.status = link_status::needs_confirmation;
         out.question = response.body.value("question", "");
         out.ending_methods = response.body.value("ending_sign_in_methods", std::vector<std::string>());
-        for (const auto& one : response.body.value("accounts", nlohmann::json::array()))
-            out.offered.push_back({one.value("name", ""), one.value("email", ""), one.value("made_by", ""),
-                one.value("is_self_registered", false), one.value("has_stepik", false),
-                one.value("purchases", std::vector<std::string>())});
+        for (const auto& account : response.body.value("accounts", nlohmann::json::array()))
+            out.offered.push_back({account.value("name", ""), account.value("email", ""),
+                account.value("made_by", ""), account.value("is_self_registered", false),
+                account.value("has_stepik", false), account.value("purchases", std::vector<std::string>())});
         co_return out;
     }
     out.status = response.body.value("is_new", true) ? link_status::linked : link_status::already_linked;

@@ -20,7 +20,7 @@ struct link_options
     bool can_link_by_phone = false;
     bool has_return_link = false; // they have signed in, and have come back without the page's button
 };
-async::task<link_options> fetch_link_options(gateway_client& gateway, const telegram_user& who,
+async::task<link_options> fetch_link_options(gateway_client& gateway, const telegram_user& user,
     const std::string& bot_username, std::int64_t lesson_id, std::string key);
 
 enum class code_email_status
@@ -30,7 +30,7 @@ enum class code_email_status
     rate_limited,
     email_disabled, // the gateway has no mail set up
 };
-async::task<code_email_status> send_verification_code(gateway_client& gateway, const telegram_user& who,
+async::task<code_email_status> send_verification_code(gateway_client& gateway, const telegram_user& user,
     const std::string& email, const std::string& language, std::string key);
 
 // The kind of proof; the names are the API's.
@@ -72,7 +72,7 @@ struct link_result
     std::int64_t lesson_id = 0;                // that the person came for; 0: none
 };
 // A phone number, and any token but that of a return link, lead to `needs_confirmation`, never to `linked`.
-async::task<link_result> link_account(gateway_client& gateway, const telegram_user& who, proof_kind by,
+async::task<link_result> link_account(gateway_client& gateway, const telegram_user& user, proof_kind by,
     const std::string& value, const std::string& language, std::string key);
 
 } // namespace coursegate::telegram_bot

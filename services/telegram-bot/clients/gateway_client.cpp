@@ -19,12 +19,12 @@ constexpr int max_retries = 2;
 void require_declared_call(const gateway_call& call)
 {
     const auto path = call.path.substr(0, call.path.find('?'));
-    const auto& declared = slices::find("telegram-bot").calls;
-    const auto is_it = [&](const slices::api_call& one) {
-        return one.method == call.method && slices::patterns_overlap(one.path, path) &&
-               (one.as != slices::acting_as::itself) == call.actor_id.has_value();
+    const auto& declared_calls = slices::find("telegram-bot").calls;
+    const auto matches = [&](const slices::api_call& declared_call) {
+        return declared_call.method == call.method && slices::patterns_overlap(declared_call.path, path) &&
+               (declared_call.as != slices::acting_as::itself) == call.actor_id.has_value();
     };
-    if (std::none_of(declared.begin(), declared.end(), is_it))
+    if (std::none_of(declared_calls.begin(), declared_calls.end(), matches))
         throw std::logic_error(
             "`calls` of services/telegram-bot/slice.json does not include " + call.method + " " + path);
 }

@@ -20,14 +20,14 @@ std::int64_t integer_field(const nlohmann::json& object, const char* name)
 
 std::optional<base::time_point> time_field(const nlohmann::json& object, const char* name)
 {
-    const auto read = base::parse_iso8601(string_field(object, name));
-    return read ? std::optional(*read) : std::nullopt;
+    const auto parsed = base::parse_iso8601(string_field(object, name));
+    return parsed ? std::optional(*parsed) : std::nullopt;
 }
 
 std::optional<base::uuid> uuid_field(const nlohmann::json& object, const char* name)
 {
-    const auto read = base::parse_uuid(string_field(object, name));
-    return read ? std::optional(*read) : std::nullopt;
+    const auto parsed = base::parse_uuid(string_field(object, name));
+    return parsed ? std::optional(*parsed) : std::nullopt;
 }
 
 template <base::described_enum State>
@@ -42,11 +42,11 @@ std::string short_hash(const std::string& text)
 }
 
 template <class T, class Read>
-gateway_result<T> parse_response(const gateway_response& response, const Read& read)
+gateway_result<T> parse_response(const gateway_response& response, const Read& parse)
 {
     gateway_result<T> out;
     if (response.is_ok())
-        out.value = read(response.body);
+        out.value = parse(response.body);
     else
         out.error_code = response.error_code().empty() ? "refused" : response.error_code();
     return out;
@@ -137,11 +137,11 @@ lesson_trail parse_access_trail(const nlohmann::json& object)
         out.grants.push_back(parse_grant(g));
     if (const auto decision = trail.find("decision"); decision != trail.end() && decision->is_object()) {
         out.decided_by = string_field(*decision, "by");
-        out.decided_because = string_field(*decision, "because");
-        out.decided_open = decision->value("open", false);
+        out.decision_reason = string_field(*decision, "because");
+        out.was_unlocked_manually = decision->value("open", false);
     }
-    for (const auto* which : {"course_problems", "provider_problems"})
-        for (const auto& p : object.at("ops").at(which))
+    for (const auto* key : {"course_problems", "provider_problems"})
+        for (const auto& p : object.at("ops").at(key))
             out.problems.push_back(p.get<std::string>());
     return out;
 }
@@ -159,12 +159,12 @@ staff_request parse_staff_request(const nlohmann::json& object)
 }
 
 template <class T, class Read>
-auto list_parser(const char* name, Read read)
+auto list_parser(const char* name, Read parse)
 {
-    return [name, read](const nlohmann::json& body) {
+    return [name, parse](const nlohmann::json& body) {
         std::vector<T> out;
-        for (const auto& one : body.at(name))
-            out.push_back(read(one));
+        for (const auto& item : body.at(name))
+            out.push_back(parse(item));
         return out;
     };
 }
@@ -185,7 +185,7 @@ async::task<gateway_response> staff_api::get(std::string path)
 {
     gateway_call request;
     request.path = std::move(path);
-    request.actor_id = who_;
+    request.actor_id = actor_id_;
     co_return co_await gateway_.call(std::move(request));
 }
 
@@ -195,7 +195,7 @@ async::task<gateway_response> staff_api::post(std::string path, nlohmann::json b
     request.method = "POST";
     request.path = std::move(path);
     request.body = std::move(body);
-    request.actor_id = who_;
+    request.actor_id = actor_id_;
     request.key = std::move(key);
     co_return co_await gateway_.call(std::move(request));
 }
@@ -226,11 +226,11 @@ async::task<gateway_result<std::vector<failure_group>>> staff_api::list_failures
 async::task<gateway_result<std::vector<dead_letter_queue>>> staff_api::list_dead_letters()
 {
     const auto response = co_await get("/v1/dead-letters");
-    const auto read = [](const nlohmann::json& object) {
+    const auto parse = [](const nlohmann::json& object) {
         return dead_letter_queue{string_field(object, "queue"), integer_field(object, "dead_letter_count")};
     };
     co_return parse_response<std::vector<dead_letter_queue>>(
-        response, list_parser<dead_letter_queue>("queues", read));
+        response, list_parser<dead_letter_queue>("queues", parse));
 }
 
 async::task<gateway_result<std::vector<found_student>>> staff_api::find_students(
@@ -265,7 +265,7 @@ async::task<gateway_result<lesson_trail>> staff_api::explain_access(
     co_return parse_response<lesson_trail>(response, parse_access_trail);
 }
 
-async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool open, base::uuid id,
+async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool is_unlock, base::uuid id,
     std::int64_t course_id, std::int64_t lesson_id, std::string reason, std::string message_to_student,
     std::string key)
 {
@@ -276,7 +276,8 @@ async::task<gateway_result<base::uuid>> staff_api::request_lock_or_unlock(bool o
     body["reason"] = std::move(reason);
     if (!message_to_student.empty())
         body["message_to_student"] = std::move(message_to_student);
-    const auto a = co_await post(open ? "/v1/grants" : "/v1/revocations", std::move(body), std::move(key));
+    const auto a =
+        co_await post(is_unlock ? "/v1/grants" : "/v1/revocations", std::move(body), std::move(key));
     co_return parse_response<base::uuid>(a,
         [](const nlohmann::json& object) { return uuid_field(object, "request_id").value_or(base::uuid{}); });
 }
@@ -288,12 +289,12 @@ async::task<gateway_result<staff_request>> staff_api::fetch_request(base::uuid r
 }
 
 async::task<gateway_result<std::int64_t>> staff_api::retry_failures(
-    failure_group what, std::string reason, std::string key)
+    failure_group group, std::string reason, std::string key)
 {
     nlohmann::json body;
-    body["course"] = what.course_id;
-    body["provider_reason"] = what.reason;
-    body["needs_manual_action"] = what.needs_manual_action;
+    body["course"] = group.course_id;
+    body["provider_reason"] = group.reason;
+    body["needs_manual_action"] = group.needs_manual_action;
     body["reason"] = std::move(reason);
     const auto a = co_await post("/v1/failures/retry", std::move(body), std::move(key));
     co_return parse_response<std::int64_t>(a,

@@ -118,8 +118,8 @@ struct lesson_trail
     std::optional<base::time_point> last_read_at{};
     std::vector<lesson_grant> grants;
     std::string decided_by; // who unlocked or locked it manually; empty: nobody
-    std::string decided_because;
-    bool decided_open = false;
+    std::string decision_reason;
+    bool was_unlocked_manually = false;
     std::vector<std::string> problems; // of the connections to Stepik and Boomstream
 };
 
@@ -138,7 +138,7 @@ struct staff_request
 class staff_api
 {
 public:
-    staff_api(gateway_client& gateway, const base::uuid& who) : gateway_(gateway), who_(who) {}
+    staff_api(gateway_client& gateway, const base::uuid& actor_id) : gateway_(gateway), actor_id_(actor_id) {}
 
     async::task<gateway_result<today_summary>> fetch_today_summary(
         std::string language, std::string time_zone);
@@ -154,14 +154,14 @@ public:
 
     // Returns the request to watch.
     // `message_to_student` may be empty: a neutral sentence.
-    async::task<gateway_result<base::uuid>> request_lock_or_unlock(bool open, base::uuid id,
+    async::task<gateway_result<base::uuid>> request_lock_or_unlock(bool is_unlock, base::uuid id,
         std::int64_t course_id, std::int64_t lesson_id, std::string reason, std::string message_to_student,
         std::string key);
     async::task<gateway_result<staff_request>> fetch_request(base::uuid request_id);
 
     // Returns how many lessons were requested again.
     async::task<gateway_result<std::int64_t>> retry_failures(
-        failure_group what, std::string reason, std::string key);
+        failure_group group, std::string reason, std::string key);
     async::task<gateway_result<bool>> redrive_dead_letters(
         std::string queue, std::string reason, std::string key);
 
@@ -170,7 +170,7 @@ private:
     async::task<gateway_response> post(std::string path, nlohmann::json body, std::string key);
 
     gateway_client& gateway_;
-    base::uuid who_;
+    base::uuid actor_id_;
 };
 
 } // namespace coursegate::telegram_bot

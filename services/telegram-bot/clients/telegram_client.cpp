@@ -45,8 +45,9 @@ async::task<base::result<telegram_response>> telegram_client::send_photo(const s
     std::chrono::milliseconds deadline)
 {
     const auto boundary = base::to_hex(base::random_bytes(16)); // so that no caption can contain it
-    const auto part = [&](const std::string& name, const std::string& value, const std::string& more = "") {
-        return "--" + boundary + "\r\nContent-Disposition: form-data; name=\"" + name + "\"" + more +
+    const auto part = [&](const std::string& name, const std::string& value,
+                          const std::string& extra_headers = "") {
+        return "--" + boundary + "\r\nContent-Disposition: form-data; name=\"" + name + "\"" + extra_headers +
                "\r\n\r\n" + value + "\r\n";
     };
     auto body = part("chat_id", std::to_string(chat_id));

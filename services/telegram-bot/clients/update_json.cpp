@@ -16,24 +16,24 @@ namespace dom = simdjson::dom;
 // A member that is missing or has another type reads as empty.
 std::string get_string(const dom::element& in, std::string_view name)
 {
-    std::string_view found;
-    if (in[name].get(found) != simdjson::SUCCESS)
+    std::string_view value;
+    if (in[name].get(value) != simdjson::SUCCESS)
         return {};
-    std::string out(found);
+    std::string out(value);
     std::erase(out, '\0'); // PostgreSQL can't hold it
     return out;
 }
 
 std::int64_t get_integer(const dom::element& in, std::string_view name)
 {
-    std::int64_t found = 0;
-    return in[name].get(found) == simdjson::SUCCESS ? found : 0;
+    std::int64_t value = 0;
+    return in[name].get(value) == simdjson::SUCCESS ? value : 0;
 }
 
 dom::element get_object(const dom::element& in, std::string_view name)
 {
-    dom::element found = in;
-    return in[name].get(found) == simdjson::SUCCESS ? found : dom::element{};
+    dom::element element = in;
+    return in[name].get(element) == simdjson::SUCCESS ? element : dom::element{};
 }
 
 bool has_field(const dom::element& in, std::string_view name)
@@ -43,8 +43,8 @@ bool has_field(const dom::element& in, std::string_view name)
 
 bool get_bool(const dom::element& in, std::string_view name)
 {
-    bool found = false;
-    return in[name].get(found) == simdjson::SUCCESS && found;
+    bool value = false;
+    return in[name].get(value) == simdjson::SUCCESS && value;
 }
 
 telegram_user parse_user(const dom::element& user)
@@ -100,10 +100,10 @@ void read_message(update& out, const dom::element& element)
         out.chat.title = get_string(element, "new_chat_title");
         return;
     }
-    for (const auto& [name, what] : {std::pair{"successful_payment", update_kind::paid},
+    for (const auto& [name, kind] : {std::pair{"successful_payment", update_kind::paid},
              std::pair{"refunded_payment", update_kind::refunded}})
         if (has_field(element, name)) {
-            out.kind = what;
+            out.kind = kind;
             read_payment(out, get_object(element, name));
             out.payment.paid_at = get_integer(element, "date");
         }
@@ -141,10 +141,10 @@ void read_callback_query(update& out, const dom::element& press)
         read_sender(out, get_object(press, "from"));
     out.chat_id = out.from.id;
     if (has_field(press, "message")) {
-        const auto below = get_object(press, "message");
-        if (has_field(below, "chat"))
-            read_chat(out, get_object(below, "chat"));
-        out.message_id = get_integer(below, "message_id");
+        const auto button_message = get_object(press, "message");
+        if (has_field(button_message, "chat"))
+            read_chat(out, get_object(button_message, "chat"));
+        out.message_id = get_integer(button_message, "message_id");
     }
 }
 
@@ -152,13 +152,13 @@ membership parse_membership(const dom::element& member, bool is_channel)
 {
     membership out;
     if (has_field(member, "user")) {
-        out.who = parse_user(get_object(member, "user"));
+        out.user = parse_user(get_object(member, "user"));
         out.is_bot = get_bool(get_object(member, "user"), "is_bot");
     }
     const auto status = get_string(member, "status");
-    const bool is_restricted = status == "restricted";           // provider's word
-    const bool is_gone = status == "kicked" || status == "left"; // provider's word
-    out.is_inside = is_restricted ? get_bool(member, "is_member") : !is_gone;
+    const bool is_restricted = status == "restricted";            // provider's word
+    const bool has_left = status == "kicked" || status == "left"; // provider's word
+    out.is_inside = is_restricted ? get_bool(member, "is_member") : !has_left;
     out.is_admin = status == "administrator" || status == "creator"; // provider's word
     // A restricted member has `can_invite_users`, too, but that right approves no join request.
     out.can_post = out.is_admin && (!is_channel || get_bool(member, "can_post_messages"));
@@ -234,14 +234,14 @@ std::vector<received_update> parse_updates(const std::string& response_body)
 {
     dom::parser parser;
     dom::element document;
-    dom::array all;
+    dom::array elements;
     if (parser.parse(response_body).get(document) != simdjson::SUCCESS ||
-        document["result"].get(all) != simdjson::SUCCESS)
+        document["result"].get(elements) != simdjson::SUCCESS)
         throw std::invalid_argument("invalid getUpdates response");
     std::vector<received_update> out;
-    out.reserve(all.size());
-    for (const auto one : all)
-        out.push_back({parse_update_element(one), simdjson::minify(one)});
+    out.reserve(elements.size());
+    for (const auto element : elements)
+        out.push_back({parse_update_element(element), simdjson::minify(element)});
     return out;
 }
 
@@ -258,10 +258,10 @@ update parse_chat_status(const std::string& chat_response, const std::string& me
 {
     dom::parser parser;
     const auto result_of = [&parser](const std::string& response_body) {
-        dom::element found;
-        if (parser.parse(response_body)["result"].get(found) != simdjson::SUCCESS)
+        dom::element element;
+        if (parser.parse(response_body)["result"].get(element) != simdjson::SUCCESS)
             throw std::invalid_argument("response has no result");
-        return found;
+        return element;
     };
     update out;
     read_chat(out, result_of(chat_response));

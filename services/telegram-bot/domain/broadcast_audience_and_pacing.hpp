@@ -31,7 +31,7 @@ struct audience
     BOOST_DESCRIBE_NESTED_ENUM(
         kind, everybody, quiet, passed, unpassed, stuck, away, finishing, one, filtered)
 
-    kind who = kind::everybody;
+    kind segment = kind::everybody;
     std::int64_t number = 0;
     std::string terms{}; // as in coursegate/site/audience.hpp
 
@@ -51,20 +51,20 @@ class batch_sizer
 public:
     using time = std::chrono::steady_clock::time_point;
 
-    // How many messages to add, when `done` have been settled since the start and `ahead` are ready to go
+    // How many messages to add, when `settled_count` have been settled since the start and `ready_count` are ready to go
     // out.
-    int next_batch_size(time now, int done, int ahead) const;
-    void record_progress(time now, int done);
-    // The delay until the next check, when `ahead` messages are ready.
-    std::chrono::milliseconds next_poll_delay(time now, int ahead) const;
+    int next_batch_size(time now, int settled_count, int ready_count) const;
+    void record_progress(time now, int settled_count);
+    // The delay until the next check, when `ready_count` messages are ready.
+    std::chrono::milliseconds next_poll_delay(time now, int ready_count) const;
 
 private:
-    double messages_per_second(time now, int done) const; // recent messages per second
+    double messages_per_second(time now, int settled_count) const; // recent messages per second
 
     struct sample
     {
         time at;
-        int done;
+        int settled_count;
     };
     std::deque<sample> samples_;
 };

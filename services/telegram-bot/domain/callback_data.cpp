@@ -44,8 +44,8 @@ std::int64_t callback_args::number_at(std::size_t ordinal) const
     const auto text = string_at(ordinal);
     std::int64_t out = 0;
     const auto* end = text.data() + text.size();
-    const auto read = std::from_chars(text.data(), end, out);
-    return read.ec == std::errc() && read.ptr == end && out > 0 ? out : 0;
+    const auto parsed = std::from_chars(text.data(), end, out);
+    return parsed.ec == std::errc() && parsed.ptr == end && out > 0 ? out : 0;
 }
 
 std::optional<base::uuid> callback_args::uuid_at(std::size_t ordinal) const

@@ -25,21 +25,23 @@ bool is_username_char(char c)
 
 bool is_email(std::string_view text)
 {
-    constexpr std::string_view others = ".-+%";
-    const auto may_be_there = [&](char c) { return is_username_char(c) || others.find(c) != others.npos; };
-    const auto at = text.find('@');
-    return at != text.npos && at > 0 && at + 1 < text.size() &&
-           std::all_of(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(at), may_be_there) &&
-           std::all_of(text.begin() + static_cast<std::ptrdiff_t>(at) + 1, text.end(), may_be_there);
+    constexpr std::string_view email_symbols = ".-+%";
+    const auto is_email_char = [&](char c) {
+        return is_username_char(c) || email_symbols.find(c) != email_symbols.npos;
+    };
+    const auto at_sign = text.find('@');
+    return at_sign != text.npos && at_sign > 0 && at_sign + 1 < text.size() &&
+           std::all_of(text.begin(), text.begin() + static_cast<std::ptrdiff_t>(at_sign), is_email_char) &&
+           std::all_of(text.begin() + static_cast<std::ptrdiff_t>(at_sign) + 1, text.end(), is_email_char);
 }
 
-// The end of the character that begins at `at`. An invalid byte counts as one character.
-std::size_t next_char_offset(std::string_view text, std::size_t at)
+// The end of the character that begins at `at_sign`. An invalid byte counts as one character.
+std::size_t next_char_offset(std::string_view text, std::size_t position)
 {
-    ++at;
-    while (at < text.size() && (static_cast<unsigned char>(text[at]) & 0xC0U) == 0x80U)
-        ++at;
-    return at;
+    ++position;
+    while (position < text.size() && (static_cast<unsigned char>(text[position]) & 0xC0U) == 0x80U)
+        ++position;
+    return position;
 }
 
 // "<b>" → "b", "</b>" → "/b", "<a href=…>" → "a"
@@ -60,12 +62,12 @@ std::string escape_keeping_links(std::string_view text)
 {
     std::string out;
     out.reserve(text.size());
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        if (const auto mark = base::bidi_control_length(text, at)) {
-            at += mark - 1;
+    for (std::size_t position = 0; position < text.size(); ++position) {
+        if (const auto mark = base::bidi_control_length(text, position)) {
+            position += mark - 1;
             continue;
         }
-        switch (const char c = text[at]) {
+        switch (const char c = text[position]) {
         case '&':
             out += "&amp;";
             break;
@@ -93,15 +95,15 @@ std::string prevent_autolinks(std::string_view text)
     // Whether there was a dot since the last space: "1.5" stays a number that can be copied, but "1.2.3.4" is
     // an address.
     bool had_dot = false;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        const char c = text[at];
-        const char before = at > 0 ? text[at - 1] : ' ';
-        const char after = at + 1 < text.size() ? text[at + 1] : ' ';
-        const bool goes_on = after != ' ' && after != '\n';
-        if (c == '.' && goes_on && (had_dot || !is_digit(before) || !is_digit(after)))
+    for (std::size_t position = 0; position < text.size(); ++position) {
+        const char c = text[position];
+        const char previous = position > 0 ? text[position - 1] : ' ';
+        const char after = position + 1 < text.size() ? text[position + 1] : ' ';
+        const bool is_followed_by_text = after != ' ' && after != '\n';
+        if (c == '.' && is_followed_by_text && (had_dot || !is_digit(previous) || !is_digit(after)))
             out += word_joiner;
         out += c;
-        if ((c == '@' || c == '/') && goes_on && !is_username_char(before))
+        if ((c == '@' || c == '/') && is_followed_by_text && !is_username_char(previous))
             out += word_joiner;
         had_dot = c == '.' || (had_dot && c != ' ' && c != '\n');
     }
@@ -117,23 +119,23 @@ std::string truncate_html(std::string html, std::size_t limit)
 {
     if (html.size() <= limit)
         return html;
-    std::vector<std::string_view> open, open_at_cut;
+    std::vector<std::string_view> open_tags, open_at_cut;
     std::size_t count = 0, cut = 0;
     const std::string_view text = html;
-    for (std::size_t at = 0; at < text.size();) {
-        if (text[at] == '<') {
-            const auto end = std::min(text.find('>', at), text.size() - 1) + 1;
-            const auto name = tag_name(text.substr(at, end - at));
+    for (std::size_t position = 0; position < text.size();) {
+        if (text[position] == '<') {
+            const auto end = std::min(text.find('>', position), text.size() - 1) + 1;
+            const auto name = tag_name(text.substr(position, end - position));
             if (!name.starts_with('/'))
-                open.push_back(name);
-            else if (!open.empty())
-                open.pop_back();
-            at = end;
+                open_tags.push_back(name);
+            else if (!open_tags.empty())
+                open_tags.pop_back();
+            position = end;
             continue;
         }
         if (++count == limit) {
-            cut = at;
-            open_at_cut = open;
+            cut = position;
+            open_at_cut = open_tags;
         }
         if (count > limit) {
             // The cut may move back to keep an emoji whole, but not into a tag or an entity.
@@ -145,8 +147,8 @@ std::string truncate_html(std::string html, std::size_t limit)
                 out += "</" + std::string(*tag) + ">";
             return out;
         }
-        const auto entity_end = text[at] == '&' ? text.find(';', at) : std::string_view::npos;
-        at = entity_end == std::string_view::npos ? next_char_offset(text, at) : entity_end + 1;
+        const auto entity_end = text[position] == '&' ? text.find(';', position) : std::string_view::npos;
+        position = entity_end == std::string_view::npos ? next_char_offset(text, position) : entity_end + 1;
     }
     return html;
 }

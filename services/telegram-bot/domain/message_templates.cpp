@@ -9,23 +9,23 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 struct message_template
 {
-    audience::kind who;
+    audience::kind trigger;
     std::string_view subject, text;
 };
 
 constexpr auto message_templates = std::to_array<message_template>({
-    {audience::kind::stuck, say("Need a hand?"),
-        say("It looks like “{lesson}” is giving you trouble. That happens to many students. Give it "
+    {audience::kind::stuck, msg("Need a hand?"),
+        msg("It looks like “{lesson}” is giving you trouble. That happens to many students. Give it "
             "another try, and if anything is still unclear, message me and I will help.")},
-    {audience::kind::away, say("Ready to continue?"),
-        say("You have not visited the course in a while. Your progress is saved, and your next lesson "
+    {audience::kind::away, msg("Ready to continue?"),
+        msg("You have not visited the course in a while. Your progress is saved, and your next lesson "
             "is “{lesson}”. If anything is holding you back, let me know.")},
-    {audience::kind::finishing, say("One lesson to go"),
-        say("You are almost there! Pass “{lesson}” to complete the course.")},
+    {audience::kind::finishing, msg("One lesson to go"),
+        msg("You are almost there! Pass “{lesson}” to complete the course.")},
 });
 
 // The catalogue writes {name}, and authors write {{name}}.
@@ -44,9 +44,9 @@ bool is_broadcast_placeholder(std::string_view name)
 
 bool resembles_placeholder(std::string_view word)
 {
-    const auto resembles = [&](std::string_view known) {
+    const auto resembles = [&](std::string_view known_name) {
         return std::ranges::is_permutation(
-            word, known, [](char a, char b) { return (a | 0x20) == (b | 0x20); });
+            word, known_name, [](char a, char b) { return (a | 0x20) == (b | 0x20); });
     };
     return resembles("name") || resembles("lesson") || resembles("course");
 }
@@ -55,12 +55,13 @@ bool resembles_placeholder(std::string_view word)
 void check_placeholders(const site::text_line& line, const std::string& field)
 {
     for (const auto& span : line) {
-        const bool is_slip = span.placeholder.empty() ? std::ranges::any_of(texts::placeholders_in(span.text),
-                                                            resembles_placeholder)
-                                                      : !is_broadcast_placeholder(span.placeholder);
-        if ((is_slip && !span.is_code) || span.url == "{{link}}")
+        const bool is_misspelled =
+            span.placeholder.empty()
+                ? std::ranges::any_of(texts::placeholders_in(span.text), resembles_placeholder)
+                : !is_broadcast_placeholder(span.placeholder);
+        if ((is_misspelled && !span.is_code) || span.url == "{{link}}")
             throw site::invalid(field,
-                input::error_message{std::string(say(
+                input::error_message{std::string(msg(
                     "A placeholder is misspelled. Write name, lesson or course in double curly braces, and put code between backticks (`)."))});
     }
 }
@@ -82,36 +83,37 @@ site::rendered_message fill_and_render(std::vector<site::text_line> lines, const
 
 } // namespace
 
-bool is_automation_trigger(audience::kind who)
+bool is_automation_trigger(audience::kind segment)
 {
-    return std::ranges::find(automation_triggers, who) != automation_triggers.end();
+    return std::ranges::find(automation_triggers, segment) != automation_triggers.end();
 }
 
-message_content default_message(const texts::catalogue& all, audience::kind who, std::string_view language)
+message_content default_message(
+    const texts::catalogue& catalogue, audience::kind segment, std::string_view language)
 {
-    message_content out{"", all.translated_pattern(language, say("Hello, {name}!")) + "\n\n"};
-    if (const auto* const found = std::ranges::find(message_templates, who, &message_template::who);
+    message_content out{"", catalogue.translated_pattern(language, msg("Hello, {name}!")) + "\n\n"};
+    if (const auto* const found = std::ranges::find(message_templates, segment, &message_template::trigger);
         found != message_templates.end())
     {
-        out.subject = all.translated_pattern(language, found->subject);
-        out.text += all.translated_pattern(language, found->text);
+        out.subject = catalogue.translated_pattern(language, found->subject);
+        out.text += catalogue.translated_pattern(language, found->text);
     }
     out.text = with_double_braces(out.text);
     return out;
 }
 
 message_content translate_default_text(
-    const texts::catalogue& all, message_content written, std::string_view language)
+    const texts::catalogue& catalogue, message_content content, std::string_view language)
 {
-    for (const auto who : automation_triggers)
+    for (const auto trigger : automation_triggers)
         for (const auto written_in : texts::languages) {
-            const auto ready = default_message(all, who, written_in);
-            if (written.subject == ready.subject)
-                written.subject = default_message(all, who, language).subject;
-            if (written.text == ready.text)
-                written.text = default_message(all, who, language).text;
+            const auto ready = default_message(catalogue, trigger, written_in);
+            if (content.subject == ready.subject)
+                content.subject = default_message(catalogue, trigger, language).subject;
+            if (content.text == ready.text)
+                content.text = default_message(catalogue, trigger, language).text;
         }
-    return written;
+    return content;
 }
 
 site::rendered_message render_broadcast_text(std::string_view text, const placeholder_values& values)
@@ -133,15 +135,15 @@ bool has_lesson_placeholder(const message_content& content)
     });
 }
 
-message_content validate_content(const message_content& typed)
+message_content validate_content(const message_content& submitted)
 {
-    message_content out{
-        site::validate_line(typed.subject, "subject", max_subject_length), input::clean_lines(typed.text)};
+    message_content out{site::validate_line(submitted.subject, "subject", max_subject_length),
+        input::clean_lines(submitted.text)};
     if (out.text.empty())
-        throw site::invalid("text", input::error_message{std::string(say("The message is empty."))});
+        throw site::invalid("text", input::error_message{std::string(msg("The message is empty."))});
     if (site::utf8_length(out.text) > max_broadcast_length)
         throw site::invalid("text", input::error_message{std::string(
-                                        say("The message is too long. The limit is 3,000 characters."))});
+                                        msg("The message is too long. The limit is 3,000 characters."))});
     check_placeholders(site::split_placeholders({.text = out.subject}), "subject");
     for (const auto& line : site::parse_message(out.text))
         check_placeholders(line, "text");

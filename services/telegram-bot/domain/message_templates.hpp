@@ -23,13 +23,14 @@ struct message_content
 // The audiences that have a default message, and can get it automatically.
 inline constexpr std::array automation_triggers{
     audience::kind::stuck, audience::kind::away, audience::kind::finishing};
-bool is_automation_trigger(audience::kind who);
+bool is_automation_trigger(audience::kind segment);
 
 // For an audience that is no trigger: no subject, and only the greeting.
-message_content default_message(const texts::catalogue& all, audience::kind who, std::string_view language);
+message_content default_message(
+    const texts::catalogue& catalogue, audience::kind segment, std::string_view language);
 // Translates the subject and the text into `language`, each only if it is an unchanged default.
 message_content translate_default_text(
-    const texts::catalogue& all, message_content written, std::string_view language);
+    const texts::catalogue& catalogue, message_content content, std::string_view language);
 
 struct placeholder_values
 {
@@ -48,6 +49,6 @@ inline constexpr std::size_t max_subject_length = 100;
 
 // Returns the content trimmed, with "\n" as line break. Throws site::request_error naming "subject" or "text" if
 // either is too long, or the text is empty or has an unknown placeholder.
-message_content validate_content(const message_content& typed);
+message_content validate_content(const message_content& submitted);
 
 } // namespace coursegate::telegram_bot

@@ -7,16 +7,16 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-void set_if_earlier(std::optional<base::time_point>& at, base::time_point time)
+void set_if_earlier(std::optional<base::time_point>& earliest, base::time_point time)
 {
-    at = at ? std::min(*at, time) : time;
+    earliest = earliest ? std::min(*earliest, time) : time;
 }
 
 // Each grant triggers a check at once; this poll catches changes that come without a grant.
 base::time_point next_poll_time(const lesson_unlock& unlock, base::time_point now)
 {
-    const base::duration waited = now - unlock.enqueued_at;
-    return now + std::clamp<base::duration>(waited, std::chrono::seconds(10), std::chrono::hours(1));
+    const base::duration age = now - unlock.enqueued_at;
+    return now + std::clamp<base::duration>(age, std::chrono::seconds(10), std::chrono::hours(1));
 }
 
 } // namespace
@@ -30,7 +30,7 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
     for (const auto& unlock : waiting) {
         if (unlock.status == lesson_unlock::lesson_status::locked)
             out.drops.push_back({unlock, "locked before notification"});
-        else if (unlock.is_backfill && unlock.is_summed_up)
+        else if (unlock.is_backfill && unlock.is_summary_sent)
             out.drops.push_back({unlock, "covered by course summary"});
         else if (unlock.status == lesson_unlock::lesson_status::pending &&
                  now - unlock.enqueued_at > max_unlock_wait)
@@ -61,18 +61,19 @@ notification_plan plan_notifications(const std::vector<lesson_unlock>& waiting,
     for (const auto& o : backfill)
         courses.insert(o.course_id);
     for (const auto course : courses) {
-        std::vector<lesson_unlock> of_course;
-        std::copy_if(backfill.begin(), backfill.end(), std::back_inserter(of_course),
+        std::vector<lesson_unlock> course_unlocks;
+        std::copy_if(backfill.begin(), backfill.end(), std::back_inserter(course_unlocks),
             [&](const lesson_unlock& unlock) { return unlock.course_id == course; });
-        const auto [first, last] = std::minmax_element(of_course.begin(), of_course.end(),
+        const auto [first, last] = std::minmax_element(course_unlocks.begin(), course_unlocks.end(),
             [](const lesson_unlock& a, const lesson_unlock& b) { return a.enqueued_at < b.enqueued_at; });
-        const base::time_point calm = last->enqueued_at + summary_delay;
+        const base::time_point summary_due_at = last->enqueued_at + summary_delay;
         const bool is_due = now - first->enqueued_at >= max_summary_delay ||
-                            (calm <= now && !of_course.front().course_has_pending);
+                            (summary_due_at <= now && !course_unlocks.front().course_has_pending);
         if (is_due)
-            out.to_notify.insert(out.to_notify.end(), of_course.begin(), of_course.end());
+            out.to_notify.insert(out.to_notify.end(), course_unlocks.begin(), course_unlocks.end());
         else
-            set_if_earlier(out.next_check, std::max<base::time_point>(calm, now + notification_cooldown));
+            set_if_earlier(
+                out.next_check, std::max<base::time_point>(summary_due_at, now + notification_cooldown));
     }
     return out;
 }

@@ -13,41 +13,42 @@ constexpr std::size_t button_json_overhead = 35; // of JSON around a button's te
 
 } // namespace
 
-page paginate(std::size_t things, std::int64_t wanted, std::size_t size)
+page paginate(std::size_t item_count, std::int64_t requested_page, std::size_t size)
 {
     page out;
-    out.total = things == 0 ? 1 : static_cast<std::int64_t>((things - 1) / size) + 1;
-    out.current = std::clamp<std::int64_t>(wanted, 1, out.total);
+    out.total = item_count == 0 ? 1 : static_cast<std::int64_t>((item_count - 1) / size) + 1;
+    out.current = std::clamp<std::int64_t>(requested_page, 1, out.total);
     out.from = static_cast<std::size_t>(out.current - 1) * size;
-    out.to = std::min(things, out.from + size);
+    out.to = std::min(item_count, out.from + size);
     return out;
 }
 
-page paginate(const std::vector<button_rows>& things, std::int64_t wanted)
+page paginate(const std::vector<button_rows>& items, std::int64_t requested_page)
 {
-    std::vector<std::size_t> begins{0};
+    std::vector<std::size_t> page_starts{0};
     std::size_t buttons = 0;
     std::size_t bytes = 0;
-    for (std::size_t i = 0; i < things.size(); ++i) {
+    for (std::size_t i = 0; i < items.size(); ++i) {
         std::size_t own_buttons = 0;
         std::size_t own_bytes = 0;
-        for (const auto& row : things[i])
+        for (const auto& row : items[i])
             for (const auto& b : row) {
                 ++own_buttons;
                 own_bytes += b.text.size() + b.value.size() + button_json_overhead;
             }
-        if (i > begins.back() && (buttons + own_buttons > max_buttons || bytes + own_bytes > max_bytes)) {
-            begins.push_back(i);
+        if (i > page_starts.back() && (buttons + own_buttons > max_buttons || bytes + own_bytes > max_bytes))
+        {
+            page_starts.push_back(i);
             buttons = bytes = 0;
         }
         buttons += own_buttons;
         bytes += own_bytes;
     }
     page out;
-    out.total = static_cast<std::int64_t>(begins.size());
-    out.current = std::clamp<std::int64_t>(wanted, 1, out.total);
-    out.from = begins[static_cast<std::size_t>(out.current) - 1];
-    out.to = out.current == out.total ? things.size() : begins[static_cast<std::size_t>(out.current)];
+    out.total = static_cast<std::int64_t>(page_starts.size());
+    out.current = std::clamp<std::int64_t>(requested_page, 1, out.total);
+    out.from = page_starts[static_cast<std::size_t>(out.current) - 1];
+    out.to = out.current == out.total ? items.size() : page_starts[static_cast<std::size_t>(out.current)];
     return out;
 }
 

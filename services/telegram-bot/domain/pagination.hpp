@@ -22,12 +22,12 @@ struct page
     std::size_t to = 0;
 };
 
-// The existing page nearest to `pending`: the list may have changed since the button was made.
-page paginate(std::size_t things, std::int64_t wanted, std::size_t size = page_size);
+// The existing page nearest to `requested_page`: the list may have changed since the button was made.
+page paginate(std::size_t item_count, std::int64_t requested_page, std::size_t size = page_size);
 
 // The same for items that each have rows of buttons. A page holds as many as Telegram accepts.
 using button_rows = std::vector<std::vector<button>>;
-page paginate(const std::vector<button_rows>& things, std::int64_t wanted);
+page paginate(const std::vector<button_rows>& items, std::int64_t requested_page);
 
 // The page of its module that the lesson at `position` is on.
 constexpr std::int64_t page_containing(std::size_t position)

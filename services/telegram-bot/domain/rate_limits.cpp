@@ -18,8 +18,9 @@ std::chrono::microseconds seconds_to_interval(double seconds)
 send_rate bot_send_rate(const rate_limits& limits)
 {
     // 2% slower, so that no second exceeds the limit, except through replies claimed early (reply_lookahead).
-    constexpr double slower = 1.02;
-    return limits.per_second <= 0 ? send_rate{} : send_rate{seconds_to_interval(slower / limits.per_second)};
+    constexpr double safety_margin = 1.02;
+    return limits.per_second <= 0 ? send_rate{}
+                                  : send_rate{seconds_to_interval(safety_margin / limits.per_second)};
 }
 
 send_rate chat_send_rate(const rate_limits& limits)
@@ -33,21 +34,21 @@ send_rate group_send_rate(const rate_limits& limits)
 {
     if (limits.group_per_minute <= 0)
         return chat_send_rate(limits);
-    const auto at_once = std::clamp(static_cast<int>(limits.group_per_minute) - 1, 1, chat_burst_size);
+    const auto burst = std::clamp(static_cast<int>(limits.group_per_minute) - 1, 1, chat_burst_size);
     const send_rate by_minute{
-        seconds_to_interval(60 / std::max(1.0, limits.group_per_minute - at_once)), at_once};
+        seconds_to_interval(60 / std::max(1.0, limits.group_per_minute - burst)), burst};
     return std::max(
         by_minute, chat_send_rate(limits), [](auto& a, auto& b) { return a.interval < b.interval; });
 }
 
-std::size_t available_capacity(const send_rate& rate, std::chrono::microseconds ahead,
+std::size_t available_capacity(const send_rate& rate, std::chrono::microseconds used_ahead,
     std::chrono::microseconds max_ahead, std::size_t limit)
 {
     if (rate.interval.count() <= 0)
         return limit;
-    if (ahead > max_ahead)
+    if (used_ahead > max_ahead)
         return 0;
-    return std::min(limit, static_cast<std::size_t>((max_ahead - ahead) / rate.interval) + 1);
+    return std::min(limit, static_cast<std::size_t>((max_ahead - used_ahead) / rate.interval) + 1);
 }
 
 } // namespace coursegate::telegram_bot

@@ -35,9 +35,9 @@ inline constexpr std::chrono::milliseconds claim_lookahead{100};
 // much longer.
 inline constexpr std::chrono::milliseconds reply_lookahead{200};
 
-// How many messages may be claimed when the allowance is used up for `ahead` from now and may be used up to
+// How many messages may be claimed when the allowance is used up for `used_ahead` from now and may be used up to
 // `max_ahead`.
-std::size_t available_capacity(const send_rate& rate, std::chrono::microseconds ahead,
+std::size_t available_capacity(const send_rate& rate, std::chrono::microseconds used_ahead,
     std::chrono::microseconds max_ahead, std::size_t limit);
 
 } // namespace coursegate::telegram_bot

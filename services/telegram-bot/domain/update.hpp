@@ -38,7 +38,7 @@ struct chat_info
 // A user's status in a channel or group after a change.
 struct membership
 {
-    telegram_user who;
+    telegram_user user;
     bool is_bot = false;
     bool is_inside = false;
     bool is_admin = false; // an administrator or the owner
@@ -56,7 +56,7 @@ enum class update_kind
     unblocked,      // also: the bot was added, or its rights were changed
     chat_updated,   // a channel has a new post, or a group a new title: `chat`
     join_requested, // `from` asks to join a channel or group
-    member_changed, // `from` has changed what `member.who` is in a channel or group
+    member_changed, // `from` has changed what `member.user` is in a channel or group
     chat_migrated,  // a group became a supergroup: `migrated_to_chat_id`
     checkout,       // a person wants to pay, and we must answer at once
     paid,

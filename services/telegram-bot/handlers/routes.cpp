@@ -78,22 +78,22 @@ constexpr std::array<entry, 5> prompts{{
 }};
 
 template <std::size_t N>
-update_handler find_route(const std::array<entry, N>& all, std::string_view name)
+update_handler find_route(const std::array<entry, N>& routes, std::string_view name)
 {
-    for (const auto& [known, u] : all)
-        if (known == name)
+    for (const auto& [route_name, u] : routes)
+        if (route_name == name)
             return u;
     return nullptr;
 }
 
 template <std::size_t N, class Route>
-update_handler find_route(
-    const std::array<entry, N>& own, const std::vector<Route>& added, std::string_view name)
+update_handler find_route(const std::array<entry, N>& core_routes,
+    const std::vector<Route>& integration_routes, std::string_view name)
 {
-    if (const auto handle = find_route(own, name))
+    if (const auto handle = find_route(core_routes, name))
         return handle;
-    const auto found = std::ranges::find(added, name, &Route::name);
-    return found == added.end() ? nullptr : found->handle;
+    const auto found = std::ranges::find(integration_routes, name, &Route::name);
+    return found == integration_routes.end() ? nullptr : found->handle;
 }
 
 // "/start@our_bot lesson_5": in a group a command may be meant for another bot. Phones capitalize commands.
@@ -102,15 +102,15 @@ update_handler handler_for_command(const bot_context& ctx, update_context& updat
     std::string_view text = update.update.text;
     const auto end = std::min(text.find_first_of(" \n"), text.size());
     auto name = base::to_lower(text.substr(1, end - 1));
-    if (const auto at = name.find('@'); at != name.npos) {
-        if (name.substr(at + 1) != base::to_lower(update.bot.username))
+    if (const auto at_sign = name.find('@'); at_sign != name.npos) {
+        if (name.substr(at_sign + 1) != base::to_lower(update.bot.username))
             return nullptr;
-        name.resize(at);
+        name.resize(at_sign);
     }
     const auto first = text.find_first_not_of(" \n", end);
     update.argument = first == text.npos ? std::string() : std::string(text.substr(first));
-    const auto found = find_route(commands, ctx.hooks.commands, name);
-    return found != nullptr || update.update.is_group ? found : show_help;
+    const auto handler = find_route(commands, ctx.hooks.commands, name);
+    return handler != nullptr || update.update.is_group ? handler : show_help;
 }
 
 update_handler handler_for_text(const bot_context& ctx, update_context& update)
@@ -134,7 +134,7 @@ async::task<response> handle_caption(bot_context& ctx, const update_context& upd
     const auto handle = handler_for_text(ctx, as_text);
     auto out = co_await handle(ctx, as_text);
     reply note{message{escape_html(update.tr.text(
-        texts::say("I can only read text, so I used the caption and left out the attachment.")))}};
+        texts::msg("I can only read text, so I used the caption and left out the attachment.")))}};
     if (!update.update.album.empty())
         note.key = "album/" + update.update.album; // the album's other files get no answer of their own
     out.replies.insert(out.replies.begin(), std::move(note));
@@ -147,9 +147,9 @@ update_handler handler_for(const bot_context& ctx, update_context& update)
 {
     const auto& incoming = update.update;
     if (incoming.kind == update_kind::button_pressed) {
-        const auto found = find_route(
+        const auto handler = find_route(
             buttons, ctx.hooks.buttons, std::string_view(incoming.data).substr(0, incoming.data.find('_')));
-        return found != nullptr ? found : show_help; // a button of an old menu, or of a disabled module
+        return handler != nullptr ? handler : show_help; // a button of an old menu, or of a disabled module
     }
     if (incoming.kind == update_kind::join_requested || incoming.kind == update_kind::member_changed)
         return handle_member_update;
@@ -162,16 +162,16 @@ update_handler handler_for(const bot_context& ctx, update_context& update)
         return incoming.is_group ? nullptr : link_by_phone;
     if (incoming.text.empty())
         return incoming.is_group ? nullptr : handle_non_text_message;
-    const auto found = handler_for_text(ctx, update);
-    return found != nullptr && incoming.is_caption ? handle_caption : found;
+    const auto handler = handler_for_text(ctx, update);
+    return handler != nullptr && incoming.is_caption ? handle_caption : handler;
 }
 
 std::vector<site::inner_route> site_routes(const site_context& ctx, const channel_context& channels)
 {
     auto out = compose_routes(ctx);
-    for (const auto& more : {history_routes(ctx), automation_routes(ctx), broadcast_api_routes(ctx),
+    for (const auto& route_group : {history_routes(ctx), automation_routes(ctx), broadcast_api_routes(ctx),
              channel_routes(channels), member_routes(ctx)})
-        out.insert(out.end(), more.begin(), more.end());
+        out.insert(out.end(), route_group.begin(), route_group.end());
     return out;
 }
 

@@ -25,18 +25,19 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, bot_context& ctx, tel
     const auto greet = [&ctx](db::transaction& tx, const base::uuid& user_id) {
         greet_linked_user(tx, ctx, user_id);
     };
-    const auto forget = [](db::transaction& tx, const base::uuid& user_id) {
+    const auto erase_account = [](db::transaction& tx, const base::uuid& user_id) {
         erase_recipient(tx, user_id);
         erase_notifications_about(tx, user_id);
         erase_deleted_users(tx, user_id);
         purge_members(tx);
     };
-    const auto join = [](db::transaction& tx, const base::uuid& from, const base::uuid& to) {
+    const auto merge_accounts = [](db::transaction& tx, const base::uuid& from, const base::uuid& to) {
         merge_recipients(tx, from, to);
         merge_notifications_about(tx, from, to);
         merge_gift_recipients(tx, from, to);
     };
-    runtime::register_account_hooks(daemon, {.merge = join, .erase = forget, .changed = greet});
+    runtime::register_account_hooks(
+        daemon, {.merge = merge_accounts, .erase = erase_account, .changed = greet});
 
     using namespace std::chrono_literals;
     daemon.run_when(
@@ -46,7 +47,7 @@ void subscribe_and_schedule(runtime::slice_daemon& daemon, bot_context& ctx, tel
     daemon.run_periodically(1min, "send_automated_messages", [&ctx] { return send_automated_messages(ctx); });
     daemon.run_periodically(5min, "check_channels", [&] { return refresh_due_channels(ctx, telegram); });
     daemon.run_periodically(10min, "sync-bots", [&ctx] { return clean_up_removed_bots(ctx); });
-    daemon.run_periodically(1h, "archive", [&ctx] { return purge_old_data(ctx); });
+    daemon.run_periodically(1h, "purge_old_data", [&ctx] { return purge_old_data(ctx); });
 }
 
 } // namespace coursegate::telegram_bot

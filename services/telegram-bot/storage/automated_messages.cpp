@@ -38,24 +38,24 @@ nlohmann::json audit_log_json(const automated_message& automated)
 
 } // namespace
 
-automated_message load_automated_message(db::transaction& tx, std::int64_t course_id, audience::kind who)
+automated_message load_automated_message(db::transaction& tx, std::int64_t course_id, audience::kind segment)
 {
-    auto out = db::read_first<automated_message>(tx.exec(select_automatic, course_id, who))
+    auto out = db::read_first<automated_message>(tx.exec(select_automatic, course_id, segment))
                    .value_or(automated_message{});
     out.course_id = course_id;
-    out.who = who;
+    out.trigger = segment;
     return out;
 }
 
 void save_automated_message(db::transaction& tx, const site::actor& by, const automated_message& automated)
 {
-    const auto before = audit_log_json(load_automated_message(tx, automated.course_id, automated.who));
+    const auto before = audit_log_json(load_automated_message(tx, automated.course_id, automated.trigger));
     if (before == audit_log_json(automated))
         return;
-    tx.exec(upsert_automatic, automated.course_id, automated.who, automated.is_enabled, automated.subject,
+    tx.exec(upsert_automatic, automated.course_id, automated.trigger, automated.is_enabled, automated.subject,
         automated.text, automated.is_offer, automated.changed_by);
     const auto target = "course/" + std::to_string(automated.course_id) + "/automatic-letter/" +
-                        std::string(base::name_of(automated.who));
+                        std::string(base::name_of(automated.trigger));
     site::write_audit(
         tx, "telegram-bot", by, "broadcast.automate", target, before, audit_log_json(automated));
 }
@@ -65,7 +65,7 @@ std::optional<automated_message> claim_due_automated_message(db::transaction& tx
     const auto rows = tx.exec(take_due_automatic);
     auto out = db::read_first<automated_message>(rows);
     if (out)
-        out->who = parse_audience(db::get<std::string>(rows[0], "audience")).value().who;
+        out->trigger = parse_audience(db::get<std::string>(rows[0], "audience")).value().segment;
     return out;
 }
 

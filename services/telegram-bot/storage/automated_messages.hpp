@@ -15,7 +15,7 @@ namespace coursegate::telegram_bot {
 struct automated_message
 {
     std::int64_t course_id = 0;
-    audience::kind who = audience::kind::stuck;
+    audience::kind trigger = audience::kind::stuck;
     bool is_enabled = false;
     std::optional<std::string> subject{}, text{}; // nullopt: the default, in each recipient's language
     bool is_offer = false;
@@ -23,7 +23,7 @@ struct automated_message
 };
 
 // A message that nobody has set is off, and has the default content.
-automated_message load_automated_message(db::transaction& tx, std::int64_t course_id, audience::kind who);
+automated_message load_automated_message(db::transaction& tx, std::int64_t course_id, audience::kind segment);
 // Also writes to the audit log. A message that is on becomes due at once.
 void save_automated_message(db::transaction& tx, const site::actor& by, const automated_message& automated);
 

@@ -63,9 +63,9 @@ std::vector<known_bot> list_known_bots(db::transaction& tx)
     return out;
 }
 
-void save_bot(db::transaction& tx, const known_bot& known)
+void save_bot(db::transaction& tx, const known_bot& bot)
 {
-    tx.exec(upsert_bot, known.name, known.id, known.username, known.profile_digest);
+    tx.exec(upsert_bot, bot.name, bot.id, bot.username, bot.profile_digest);
 }
 
 void purge_removed_bots(db::transaction& tx, const std::vector<bot>& bots)
@@ -79,8 +79,8 @@ void purge_removed_bots(db::transaction& tx, const std::vector<bot>& bots)
     }
     tx.exec(mark_bots_configured, names, ids, usernames);
     save_bot_courses(tx, bots);
-    for (const auto* const gone : {&delete_unconfigured, &drop_messages, &drop_updates})
-        tx.exec(*gone);
+    for (const auto* const statement : {&delete_unconfigured, &drop_messages, &drop_updates})
+        tx.exec(*statement);
 }
 
 void save_bot_courses(db::transaction& tx, const std::vector<bot>& bots)

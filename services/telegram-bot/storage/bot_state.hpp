@@ -29,7 +29,7 @@ void save_bot_courses(db::transaction& tx, const std::vector<bot>& bots);
 std::vector<known_bot> list_known_bots(db::transaction& tx);
 // The language that most of the staff read; Russian while there are none.
 std::string find_school_language(db::transaction& tx);
-void save_bot(db::transaction& tx, const known_bot& known);
+void save_bot(db::transaction& tx, const known_bot& bot);
 
 // The offset for getUpdates; 0 for a bot that was never polled.
 std::int64_t load_poll_offset(db::transaction& tx, const std::string& bot);

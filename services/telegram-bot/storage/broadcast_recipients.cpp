@@ -173,27 +173,29 @@ constexpr db::statement select_closed_students{"telegram.select_closed_students"
 pqxx::result exec_recipient_query(
     db::transaction& tx, const db::statement& query, const broadcast& broadcast, const transports& by)
 {
-    const auto members = broadcast.student
-                             ? std::vector<site::audience_member>{{*broadcast.student}}
-                             : site::load_audience_members(tx,
-                                   broadcast.filter ? *broadcast.filter
-                                                    : audience_in_courses(broadcast.to, broadcast.courses));
+    const auto members =
+        broadcast.student
+            ? std::vector<site::audience_member>{{*broadcast.student}}
+            : site::load_audience_members(
+                  tx, broadcast.filter ? *broadcast.filter
+                                       : audience_in_courses(broadcast.target_audience, broadcast.courses));
     // The audience of all contacts includes students whose course is closed. Staff can write only to each of them alone.
     std::set<std::pair<base::uuid, std::int64_t>> closed;
     if (!broadcast.student)
         for (const auto& row : tx.exec(select_closed_students, broadcast.courses))
             closed.emplace(db::get<base::uuid>(row, "user_id"), db::get<std::int64_t>(row, "course_id"));
     std::vector<base::uuid> people;
-    std::vector<std::int64_t> their_courses;
+    std::vector<std::int64_t> student_courses;
     for (const auto& member : members) {
         const auto course_id = member.course_id != 0 ? member.course_id : broadcast.courses.front();
         if (closed.contains({member.user_id, course_id}))
             continue;
         people.push_back(member.user_id);
-        their_courses.push_back(course_id);
+        student_courses.push_back(course_id);
     }
-    return tx.exec(query, people, their_courses, broadcast.courses, broadcast.to.who, broadcast.written_by,
-        broadcast.is_offer, broadcast.is_automatic, by.bots, by.has_mail, daily_cold_message_limit);
+    return tx.exec(query, people, student_courses, broadcast.courses, broadcast.target_audience.segment,
+        broadcast.written_by, broadcast.is_offer, broadcast.is_automatic, by.bots, by.has_mail,
+        daily_cold_message_limit);
 }
 
 template <class T>
@@ -211,7 +213,7 @@ bool could_include_students_without_account(const broadcast& broadcast)
     constexpr std::string_view kinds[] = {"contacts", "students", "enrolled", "stuck", "away", "finishing",
         "active", "quiet", "passed", "unpassed", "stopped_at"};
     return !broadcast.student &&
-           std::ranges::all_of(site::parse_audience_terms(to_string(broadcast.to), "audience"),
+           std::ranges::all_of(site::parse_audience_terms(to_string(broadcast.target_audience), "audience"),
                [&](const site::audience_term& term) {
                    return term.is_negated || std::ranges::count(kinds, term.kind) > 0;
                });
@@ -219,7 +221,7 @@ bool could_include_students_without_account(const broadcast& broadcast)
 
 bool needs_lesson(const broadcast& broadcast)
 {
-    return is_automation_trigger(broadcast.to.who) ||
+    return is_automation_trigger(broadcast.target_audience.segment) ||
            has_lesson_placeholder({broadcast.subject, broadcast.text});
 }
 
@@ -257,9 +259,10 @@ int count_students_without_account(db::transaction& tx, const std::vector<std::i
 }
 
 std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, const base::uuid& user_id,
-    const std::vector<std::int64_t>& courses, const base::uuid& writer, bool sees_all)
+    const std::vector<std::int64_t>& courses, const base::uuid& writer, bool can_see_all_accounts)
 {
-    return db::read_first<recipient_profile>(tx.exec(select_recipient, user_id, courses, writer, sees_all));
+    return db::read_first<recipient_profile>(
+        tx.exec(select_recipient, user_id, courses, writer, can_see_all_accounts));
 }
 
 void snapshot_recipients(db::transaction& tx, const broadcast& broadcast, const transports& by)

@@ -60,7 +60,7 @@ struct recipient
 // `audience` in these courses, for a caller that has checked the rights. `audience` is not audience::kind::one.
 site::audience audience_in_courses(const audience& audience, const std::vector<std::int64_t>& courses);
 
-// What sending `b` now would do. Changes nothing.
+// What sending `broadcast` now would do. Changes nothing.
 struct broadcast_preview
 {
     telegram_bot::recipient_counts reach;
@@ -78,10 +78,10 @@ struct recipient_profile
     std::string need; // "stuck", "away", or empty
 };
 // The course, of `courses`, about which `writer` may write to this person: the person is a contact or has a
-// video there, or has not yet claimed an account that `writer` made. `sees_all`: any account will do. nullopt for all
+// video there, or has not yet claimed an account that `writer` made. `can_see_all_accounts`: any account will do. nullopt for all
 // other people, as for an id that nobody has.
 std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, const base::uuid& user_id,
-    const std::vector<std::int64_t>& courses, const base::uuid& writer, bool sees_all);
+    const std::vector<std::int64_t>& courses, const base::uuid& writer, bool can_see_all_accounts);
 
 // Freezes the audience of an accepted broadcast as its recipients, and sets it to "sending". People who get no message
 // come first and have their outcome at once; an automated message does not list them. Takes seconds for 50,000, so it

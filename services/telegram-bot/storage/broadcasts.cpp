@@ -135,7 +135,7 @@ broadcast broadcast_from_row(const pqxx::row& row)
     out.id = db::get<base::uuid>(row, "broadcast_id");
     out.courses = db::get<std::vector<std::int64_t>>(row, "course_ids");
     const auto name = db::get<std::string>(row, "audience");
-    out.to = parse_audience(name).value_or(audience{audience::kind::filtered, 0, name});
+    out.target_audience = parse_audience(name).value_or(audience{audience::kind::filtered, 0, name});
     if (const auto filter = db::get_optional<std::string>(row, "filter"))
         out.filter = site::audience_from_json(nlohmann::json::parse(*filter));
     out.text = db::get<std::string>(row, "body");
@@ -159,12 +159,12 @@ std::vector<std::string> rights_required_by(const broadcast& broadcast)
 
 // Each course's authors find the action in their log.
 void audit_broadcast(db::transaction& tx, const site::actor& by, const broadcast& broadcast,
-    std::string_view what, const nlohmann::json& after)
+    std::string_view action, const nlohmann::json& after)
 {
     for (const auto course_id : broadcast.courses) {
         const auto target =
             "course/" + std::to_string(course_id) + "/broadcast/" + base::to_string(broadcast.id);
-        site::write_audit(tx, "telegram-bot", by, what, target, nullptr, after);
+        site::write_audit(tx, "telegram-bot", by, action, target, nullptr, after);
     }
 }
 
@@ -189,9 +189,9 @@ bool broadcast::is_in_progress() const
 void save_broadcast_draft(db::transaction& tx, const broadcast& broadcast)
 {
     tx.exec(delete_drafts, broadcast.written_by);
-    tx.exec(insert_draft, broadcast.id, broadcast.bot, broadcast.courses, to_string(broadcast.to),
-        broadcast.student, broadcast.subject, broadcast.text, broadcast.is_offer, broadcast.is_automatic,
-        broadcast.written_by, broadcast.chat_id,
+    tx.exec(insert_draft, broadcast.id, broadcast.bot, broadcast.courses,
+        to_string(broadcast.target_audience), broadcast.student, broadcast.subject, broadcast.text,
+        broadcast.is_offer, broadcast.is_automatic, broadcast.written_by, broadcast.chat_id,
         broadcast.filter ? std::optional(site::audience_to_json(*broadcast.filter).dump()) : std::nullopt,
         rights_required_by(broadcast), broadcast.send_at);
 }
@@ -203,10 +203,11 @@ std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& i
 }
 
 std::vector<broadcast> list_recent_broadcasts(db::transaction& tx,
-    const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& reader, int limit, int skipped)
+    const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& viewer_id, int limit,
+    int skipped)
 {
     std::vector<broadcast> out;
-    for (const auto& r : tx.exec(select_last, courses, limit, skipped, reader))
+    for (const auto& r : tx.exec(select_last, courses, limit, skipped, viewer_id))
         out.push_back(broadcast_from_row(r));
     return out;
 }
@@ -223,8 +224,9 @@ bool start_broadcast(db::transaction& tx, const site::actor& by, const broadcast
     // A message to one person stays out of the log, which could not erase it with that person.
     if (!broadcast.is_automatic)
         audit_broadcast(tx, by, broadcast, "broadcast.send",
-            {{"audience", broadcast.to.terms.empty() ? base::name_of(broadcast.to.who)
-                                                     : std::string_view(broadcast.to.terms)},
+            {{"audience", broadcast.target_audience.terms.empty()
+                              ? base::name_of(broadcast.target_audience.segment)
+                              : std::string_view(broadcast.target_audience.terms)},
                 {"text", broadcast.student ? "" : broadcast.text}});
     tx.wake_after_commit(broadcasts_topic);
     return true;
@@ -274,10 +276,10 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcas
     queue_status out;
     std::vector<std::int64_t> positions;
     std::vector<std::string> outcomes;
-    const auto settled = [&](const pqxx::row& row, const char* outcome, int& counted) {
+    const auto settled = [&](const pqxx::row& row, const char* outcome, int& counter) {
         positions.push_back(db::get<int>(row, "ordinal"));
         outcomes.emplace_back(outcome);
-        ++counted;
+        ++counter;
     };
     int first_open = broadcast.queued_count + 1;
     for (const auto& row :
@@ -330,9 +332,9 @@ void save_broadcast(db::transaction& tx, const broadcast& broadcast)
         broadcast.over_daily_limit_count);
 }
 
-std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool at_once)
+std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool is_immediate)
 {
-    const auto rows = tx.exec(update_reported, id, at_once);
+    const auto rows = tx.exec(update_reported, id, is_immediate);
     return rows.empty() ? std::nullopt : std::optional(db::get<int>(rows[0], "report_count"));
 }
 

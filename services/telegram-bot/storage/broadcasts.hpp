@@ -36,9 +36,9 @@ struct broadcast
     base::uuid id{};
     std::vector<std::int64_t> courses; // at least one
     std::string course_title;          // of all of them
-    audience to{};
+    audience target_audience{};
     std::optional<site::audience>
-        filter{}; // `to`, as the writer's rights allowed it; nullopt: `to` in `courses`
+        filter{}; // `target_audience`, as the writer's rights allowed it; nullopt: `target_audience` in `courses`
     std::optional<base::uuid> student{}; // the recipient of audience::kind::one
     std::string subject;                 // like `text`, as in domain/message_templates.hpp
     std::string text;
@@ -81,9 +81,9 @@ inline constexpr const char* broadcasts_topic = "telegram.broadcasts"; // transa
 void save_broadcast_draft(db::transaction& tx, const broadcast& broadcast);
 std::optional<broadcast> find_broadcast(db::transaction& tx, const base::uuid& id);
 // Scheduled ones first, then newest first; drafts are left out. `courses`: only broadcasts that concern no other course,
-// and for whose audience `reader` has the rights.
+// and for whose audience `viewer_id` has the rights.
 std::vector<broadcast> list_recent_broadcasts(db::transaction& tx,
-    const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& reader, int limit,
+    const std::optional<std::vector<std::int64_t>>& courses, const base::uuid& viewer_id, int limit,
     int skipped = 0);
 // Whether the person has the rights that the broadcast's audience needs.
 bool has_rights_for_broadcast(db::transaction& tx, const base::uuid& person, const base::uuid& id);
@@ -120,7 +120,7 @@ inline constexpr std::string_view broadcast_kind = "broadcast"; // of an email i
 // Stores the broadcast's state and progress.
 void save_broadcast(db::transaction& tx, const broadcast& broadcast);
 // Counts a progress report to the author and returns its number; nullopt if the last report was too recent.
-std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool at_once);
+std::optional<int> claim_progress_report_number(db::transaction& tx, const base::uuid& id, bool is_immediate);
 
 // Deletes one batch of recipients of broadcasts older than a year. Returns whether there may be more.
 bool purge_old_recipients(db::transaction& tx);

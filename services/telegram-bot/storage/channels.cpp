@@ -22,7 +22,7 @@ BOOST_DESCRIBE_STRUCT(channel_show, (), (show_id, title, starts_at, is_ticked, t
 namespace {
 
 constexpr db::statement call_record_bot_membership{"telegram.call_record_bot_membership",
-    "select record_bot_membership($1, $2, $3, $4, $5, $6::text[], $7, $8::bigint[], $9::text[]) as what"};
+    "select record_bot_membership($1, $2, $3, $4, $5, $6::text[], $7, $8::bigint[], $9::text[]) as change_kind"};
 
 constexpr db::statement select_channel_change{"telegram.select_channel_change", R"(
     select s.user_id, c.channel_id, c.course_id, coalesce(h.title, '') as course_title
@@ -113,24 +113,25 @@ std::optional<std::vector<std::string>> permission_names(const membership& membe
     return out;
 }
 
-std::vector<channel_view> read_channel_views(db::transaction& tx, const site::visitor& who,
-    const std::optional<base::uuid>& only, int limit, int skipped)
+std::vector<channel_view> read_channel_views(db::transaction& tx, const site::visitor& viewer,
+    const std::optional<base::uuid>& only_channel_id, int limit, int skipped)
 {
-    return db::read_all<channel_view>(
-        tx.exec(select_channel_views, rights_of(who).viewable_courses(), who.user_id, only, limit, skipped));
+    return db::read_all<channel_view>(tx.exec(select_channel_views, rights_of(viewer).viewable_courses(),
+        viewer.user_id, only_channel_id, limit, skipped));
 }
 
-void audit_channel(db::transaction& tx, const site::actor& by, std::string_view what, std::int64_t course_id,
-    const base::uuid& channel_id, const nlohmann::json& before, const nlohmann::json& after)
+void audit_channel(db::transaction& tx, const site::actor& by, std::string_view action,
+    std::int64_t course_id, const base::uuid& channel_id, const nlohmann::json& before,
+    const nlohmann::json& after)
 {
-    site::write_audit(tx, "telegram-bot", by, what,
+    site::write_audit(tx, "telegram-bot", by, action,
         "course/" + std::to_string(course_id) + "/channel/" + base::to_string(channel_id), before, after);
 }
 
 std::int64_t require_channel_course(const channel_view& channel)
 {
     if (!channel.course_id)
-        throw site::validation_error("course_id", texts::say("Select a course for this channel first."));
+        throw site::validation_error("course_id", texts::msg("Select a course for this channel first."));
     return *channel.course_id;
 }
 
@@ -139,19 +140,19 @@ std::int64_t require_channel_course(const channel_view& channel)
 std::optional<channel_change> record_bot_membership(
     db::transaction& tx, const bot& app, const std::vector<std::string>& bots, const update& update)
 {
-    const auto noted = tx.exec(call_record_bot_membership, app.name, update.chat_id, update.chat.is_channel,
+    const auto rows = tx.exec(call_record_bot_membership, app.name, update.chat_id, update.chat.is_channel,
         update.chat.title, update.chat.username, permission_names(update.member), update.from.id, app.courses,
         bots);
-    const auto what = db::get_optional<channel_change_kind>(noted[0], "what");
-    auto out =
-        what ? db::read_first<channel_change>(tx.exec(select_channel_change, update.chat_id, update.from.id))
-             : std::nullopt;
+    const auto change_kind = db::get_optional<channel_change_kind>(rows[0], "change_kind");
+    auto out = change_kind ? db::read_first<channel_change>(
+                                 tx.exec(select_channel_change, update.chat_id, update.from.id))
+                           : std::nullopt;
     if (!out)
         return out;
-    out->what = *what;
-    if (out->what == channel_change_kind::connected) {
+    out->kind = *change_kind;
+    if (out->kind == channel_change_kind::connected) {
         site::actor by;
-        by.who = "user/" + base::to_string(out->user_id);
+        by.principal = "user/" + base::to_string(out->user_id);
         audit_channel(tx, by, "channel.connect", *out->course_id, out->channel_id, nullptr,
             {{"title", update.chat.title}});
     }
@@ -163,14 +164,15 @@ void update_channel_info(db::transaction& tx, std::int64_t chat_id, const chat_i
     tx.exec(update_channel_names, chat_id, chat.title, chat.username);
 }
 
-std::vector<channel_check> claim_channel_checks(db::transaction& tx, const std::optional<base::uuid>& only)
+std::vector<channel_check> claim_channel_checks(
+    db::transaction& tx, const std::optional<base::uuid>& only_channel_id)
 {
-    return db::read_all<channel_check>(tx.exec(update_channel_checks, only));
+    return db::read_all<channel_check>(tx.exec(update_channel_checks, only_channel_id));
 }
 
-void finish_channel_check(db::transaction& tx, const channel_check& check, const membership& found)
+void finish_channel_check(db::transaction& tx, const channel_check& check, const membership& bot_membership)
 {
-    tx.exec(update_checked_rights, check.channel_id, check.checked_at, permission_names(found));
+    tx.exec(update_checked_rights, check.channel_id, check.checked_at, permission_names(bot_membership));
 }
 
 void purge_unused_channels(db::transaction& tx)
@@ -178,26 +180,28 @@ void purge_unused_channels(db::transaction& tx)
     tx.exec(delete_unused_channels);
 }
 
-std::vector<channel_view> list_channels(db::transaction& tx, const site::visitor& who, int limit, int skipped)
+std::vector<channel_view> list_channels(
+    db::transaction& tx, const site::visitor& viewer, int limit, int skipped)
 {
-    return read_channel_views(tx, who, std::nullopt, limit, skipped);
+    return read_channel_views(tx, viewer, std::nullopt, limit, skipped);
 }
 
-channel_view load_visible_channel(db::transaction& tx, const site::visitor& who, const base::uuid& channel_id)
+channel_view load_visible_channel(
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& channel_id)
 {
-    auto found = read_channel_views(tx, who, channel_id, 1, 0);
-    if (found.empty())
+    auto channels = read_channel_views(tx, viewer, channel_id, 1, 0);
+    if (channels.empty())
         throw site::not_found("Channel not found.");
-    return std::move(found.front());
+    return std::move(channels.front());
 }
 
 channel_view lock_editable_channel(
-    db::transaction& tx, const site::visitor& who, const base::uuid& channel_id)
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& channel_id)
 {
     tx.exec(lock_channel_row, channel_id);
-    auto out = load_visible_channel(tx, who, channel_id);
+    auto out = load_visible_channel(tx, viewer, channel_id);
     if (out.course_id)
-        site::require_can_edit(who, *out.course_id);
+        site::require_can_edit(viewer, *out.course_id);
     return out;
 }
 
@@ -208,44 +212,45 @@ base::uuid connect_channel_to_course(
         return channel.channel_id;
     if (channel.course_id)
         throw site::validation_error(
-            "course_id", texts::say("This channel is already connected to a course. Disconnect it first."));
+            "course_id", texts::msg("This channel is already connected to a course. Disconnect it first."));
     auto id = channel.channel_id;
     const auto row = tx.exec(lock_channel_row, id)[0];
-    if (const auto former = db::get_optional<std::int64_t>(row, "course_id")) {
+    if (const auto former_course_id = db::get_optional<std::int64_t>(row, "course_id")) {
         if (db::get<std::int64_t>(row, "buyers") > 0)
             throw site::validation_error("course_id",
-                texts::say(
+                texts::msg(
                     "This channel has buyers in another course. The author of that course must disconnect it "
                     "first."));
-        audit_channel(tx, by, "channel.disconnect", *former, id, {{"title", channel.title}}, nullptr);
+        audit_channel(
+            tx, by, "channel.disconnect", *former_course_id, id, {{"title", channel.title}}, nullptr);
         id = db::get<base::uuid>(tx.exec(renew_channel_row, id)[0], "channel_id");
     }
     if (tx.exec(update_channel_course, id, course_id).affected_rows() == 0)
         throw site::validation_error(
-            "course_id", texts::say("This course already has 50 channels. Disconnect one first."));
+            "course_id", texts::msg("This course already has 50 channels. Disconnect one first."));
     audit_channel(tx, by, "channel.connect", course_id, id, nullptr, {{"title", channel.title}});
     return id;
 }
 
-void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& who,
+void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const channel_view& channel, bool is_included_with_course, const std::vector<base::uuid>& show_ids)
 {
     const auto course_id = require_channel_course(channel);
     const auto shows = shows_for_channel(tx, channel);
-    bool gives_more = is_included_with_course && !channel.is_included_with_course;
+    bool extends_access = is_included_with_course && !channel.is_included_with_course;
     for (const auto& id : show_ids) {
         const auto found = std::ranges::find(shows, id, &channel_show::show_id);
         if (found == shows.end())
             throw site::validation_error("show_ids",
-                texts::say("Select upcoming events from the course this channel is connected to."));
-        gives_more = gives_more || !found->is_ticked;
+                texts::msg("Select upcoming events from the course this channel is connected to."));
+        extends_access = extends_access || !found->is_ticked;
     }
-    if (gives_more && channel.username)
+    if (extends_access && channel.username)
         throw site::validation_error(is_included_with_course ? "is_included_with_course" : "show_ids",
-            texts::say("Anyone can join a public channel, so access cannot be sold or granted."));
+            texts::msg("Anyone can join a public channel, so access cannot be sold or granted."));
     // This holds for an unsold channel, too: a member could take it off sale for a moment.
-    if (gives_more)
-        site::require_free_access(who, course_id,
+    if (extends_access)
+        site::require_free_access(viewer, course_id,
             is_included_with_course && !channel.is_included_with_course ? "is_included_with_course"
                                                                         : "show_ids");
     tx.exec(update_channel_access, channel.channel_id, is_included_with_course, show_ids);
@@ -255,14 +260,14 @@ void set_channel_access(db::transaction& tx, const site::actor& by, const site::
 }
 
 void disconnect_channel(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& channel)
+    db::transaction& tx, const site::actor& by, const site::visitor& viewer, const channel_view& channel)
 {
     const auto course_id = require_channel_course(channel);
     if (channel.buyers > 0 && channel.bot_status == channel_bot_status::administrator)
         throw site::validation_error(
-            "channel_id", texts::say("This channel has paying members and cannot be disconnected."));
+            "channel_id", texts::msg("This channel has paying members and cannot be disconnected."));
     if (!tx.exec(select_admitted_member, channel.channel_id).empty()) // nobody would ever remove them
-        site::require_free_access(who, course_id, "channel_id");
+        site::require_free_access(viewer, course_id, "channel_id");
     tx.exec(renew_channel_row, channel.channel_id);
     audit_channel(
         tx, by, "channel.disconnect", course_id, channel.channel_id, {{"title", channel.title}}, nullptr);

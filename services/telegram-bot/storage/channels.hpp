@@ -66,7 +66,7 @@ BOOST_DESCRIBE_ENUM(channel_change_kind, connected, choose, back, other_bot)
 
 struct channel_change
 {
-    channel_change_kind what = channel_change_kind::choose;
+    channel_change_kind kind = channel_change_kind::choose;
     base::uuid user_id{};
     base::uuid channel_id{};
     std::optional<std::int64_t> course_id{};
@@ -88,11 +88,12 @@ struct channel_check
     base::time_point checked_at{};
 };
 
-// Claims `only`, or else up to 100 channels of which nothing was heard for an hour. Skips a channel that the bot has
+// Claims `only_channel_id`, or else up to 100 channels of which nothing was heard for an hour. Skips a channel that the bot has
 // left.
-std::vector<channel_check> claim_channel_checks(db::transaction& tx, const std::optional<base::uuid>& only);
+std::vector<channel_check> claim_channel_checks(
+    db::transaction& tx, const std::optional<base::uuid>& only_channel_id);
 // Stores Telegram's response, unless an update has come since the claim.
-void finish_channel_check(db::transaction& tx, const channel_check& check, const membership& found);
+void finish_channel_check(db::transaction& tx, const channel_check& check, const membership& bot_membership);
 // Deletes the chats that have had no course for 30 days, and the Telegram ids of adders whose accounts have ended.
 void purge_unused_channels(db::transaction& tx);
 
@@ -100,13 +101,13 @@ void purge_unused_channels(db::transaction& tx);
 
 // The channels of the visitor's courses, and those to which the visitor's Telegram has added the bot; by title.
 std::vector<channel_view> list_channels(
-    db::transaction& tx, const site::visitor& who, int limit, int skipped);
+    db::transaction& tx, const site::visitor& viewer, int limit, int skipped);
 // Throws `request_error` (not_found) for a channel that is not among those.
 channel_view load_visible_channel(
-    db::transaction& tx, const site::visitor& who, const base::uuid& channel_id);
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& channel_id);
 // The same, locked. Also throws `request_error` (forbidden) if the visitor may only view the course.
 channel_view lock_editable_channel(
-    db::transaction& tx, const site::visitor& who, const base::uuid& channel_id);
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& channel_id);
 
 // Each of the next three takes the result of lock_editable_channel(), writes the audit log, and throws
 // `request_error`.
@@ -116,11 +117,11 @@ channel_view lock_editable_channel(
 base::uuid connect_channel_to_course(
     db::transaction& tx, const site::actor& by, const channel_view& channel, std::int64_t course_id);
 // Replaces who gets the channel without buying it.
-void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& who,
+void set_channel_access(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const channel_view& channel, bool is_included_with_course, const std::vector<base::uuid>& show_ids);
 // Disconnects the channel from its course. No member is removed.
 void disconnect_channel(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const channel_view& channel);
+    db::transaction& tx, const site::actor& by, const site::visitor& viewer, const channel_view& channel);
 
 struct channel_show
 {

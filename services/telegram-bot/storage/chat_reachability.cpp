@@ -25,7 +25,7 @@ constexpr db::statement forward_waiting{"telegram.forward_waiting",
     "update messages set chat_id = $3"
     " where bot = $1 and chat_id = $2 and done_at is null and state = 'waiting'"};
 
-constexpr db::statement move_channel_along{"telegram.move_channel_along", "select move_channel($1, $2)"};
+constexpr db::statement call_move_channel{"telegram.call_move_channel", "select move_channel($1, $2)"};
 
 } // namespace
 
@@ -45,7 +45,7 @@ void migrate_chat(db::transaction& tx, const std::string& bot, std::int64_t from
     tx.exec(upsert_moved, bot, from, to);
     mark_chat_reachable(tx, bot, to);
     tx.exec(forward_waiting, bot, from, to);
-    tx.exec(move_channel_along, from, to);
+    tx.exec(call_move_channel, from, to);
 }
 
 } // namespace coursegate::telegram_bot

@@ -37,10 +37,10 @@ std::optional<faq_entry> find_faq_entry(db::transaction& tx, const base::uuid& e
 std::optional<question_message> find_question_message(
     db::transaction& tx, const std::string& deduplication_key)
 {
-    constexpr std::string_view before = "question/";
-    if (!deduplication_key.starts_with(before))
+    constexpr std::string_view prefix = "question/";
+    if (!deduplication_key.starts_with(prefix))
         return std::nullopt;
-    const auto id = base::parse_uuid(deduplication_key.substr(before.size()));
+    const auto id = base::parse_uuid(deduplication_key.substr(prefix.size()));
     return id.has_value() ? db::read_first<question_message>(tx.exec(select_question_message, *id))
                           : std::nullopt;
 }

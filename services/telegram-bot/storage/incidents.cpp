@@ -105,7 +105,7 @@ void sync_incidents(db::transaction& tx, const std::vector<faults::fault>& now)
         courses.push_back(problem.course_id.value_or(0));
         kinds.push_back(problem.kind->name);
         details.push_back(
-            std::to_string(problem.n) + " " + in_english(problem.reasons) + " " + problem.detail);
+            std::to_string(problem.item_count) + " " + in_english(problem.reasons) + " " + problem.detail);
         people.push_back(problem.people);
         if (const auto titles = problem.lesson_titles(); problem.is_critical() && !titles.empty())
             tx.exec(end_outgrown, courses.back(), kinds.back(), titles);

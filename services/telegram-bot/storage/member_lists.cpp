@@ -69,8 +69,8 @@ constexpr db::statement update_held_removals{"telegram.update_held_removals", R"
 std::vector<own_channel> list_own_channels(db::transaction& tx, const base::uuid& user_id)
 {
     // PostgreSQL would otherwise plan this for every request, which takes 11 ms.
-    const db::query own{select_own_channels, {user_id}};
-    return db::read_all<own_channel>(db::exec_by_key(tx, "telegram.list_own_channels", {own})[0]);
+    const db::query channels_query{select_own_channels, {user_id}};
+    return db::read_all<own_channel>(db::exec_by_key(tx, "telegram.list_own_channels", {channels_query})[0]);
 }
 
 void schedule_invite_link_checks(db::transaction& tx, const base::uuid& user_id)
@@ -99,9 +99,9 @@ std::optional<bool> set_auto_removal(
     return db::get_first<bool>(tx.exec(update_managed, channel_id, telegram_id, is_managed), "is_managed");
 }
 
-int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, bool takes_out)
+int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, bool should_remove)
 {
-    return static_cast<int>(tx.exec(update_held_removals, channel_id, takes_out).affected_rows());
+    return static_cast<int>(tx.exec(update_held_removals, channel_id, should_remove).affected_rows());
 }
 
 bool has_members_without_account(db::transaction& tx, const base::uuid& channel_id)

@@ -77,7 +77,7 @@ std::vector<listed_member> list_members(
 std::optional<bool> set_auto_removal(
     db::transaction& tx, const base::uuid& channel_id, std::int64_t telegram_id, bool is_managed);
 // Removes the people whose removal is held, or else keeps them permanently. Returns how many they are.
-int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, bool takes_out);
+int resolve_held_removals(db::transaction& tx, const base::uuid& channel_id, bool should_remove);
 
 bool has_members_without_account(db::transaction& tx, const base::uuid& channel_id);
 

@@ -93,7 +93,7 @@ void record_join_request(db::transaction& tx, const std::string& bot, const upda
 
 void record_membership(db::transaction& tx, const std::string& bot, const update& update, bool is_own)
 {
-    const auto& user = update.member.who;
+    const auto& user = update.member.user;
     const auto status = update.member.is_admin    ? member_status::manager
                         : update.member.is_inside ? member_status::inside
                                                   : member_status::left;

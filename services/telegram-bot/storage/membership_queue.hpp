@@ -30,7 +30,7 @@ void purge_members(db::transaction& tx);
 
 struct member_step
 {
-    std::string step; // a method of Telegram's, "tell_wait" or "tell_loss"
+    std::string step; // a method of Telegram's, "notify_waiting" or "notify_removed"
     base::uuid channel_id{};
     std::string bot;
     std::int64_t chat_id = 0;

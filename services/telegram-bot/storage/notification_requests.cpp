@@ -53,19 +53,20 @@ constexpr db::statement erase_abandoned{"telegram.erase_abandoned", R"(
 
 events::notification_requested read_requested_event(const pqxx::row& row)
 {
-    events::envelope around;
-    around.data = db::get<std::string>(row, "payload");
-    return events::unwrap<events::notification_requested>(around).value();
+    events::envelope envelope;
+    envelope.data = db::get<std::string>(row, "payload");
+    return events::unwrap<events::notification_requested>(envelope).value();
 }
 
 } // namespace
 
-void save_notification_request(db::transaction& tx, const events::notification_requested& what)
+void save_notification_request(db::transaction& tx, const events::notification_requested& notification)
 {
-    const auto data = events::wrap("telegram-bot", what).data;
-    if (tx.exec(insert_request, what.user_id, what.deduplication_key, data, what.about_user_id)
+    const auto data = events::wrap("telegram-bot", notification).data;
+    if (tx.exec(insert_request, notification.user_id, notification.deduplication_key, data,
+              notification.about_user_id)
             .affected_rows() > 0)
-        wake_subscriber(tx, what.user_id, what.urgent, std::chrono::milliseconds(0));
+        wake_subscriber(tx, notification.user_id, notification.urgent, std::chrono::milliseconds(0));
 }
 
 std::vector<notification_request> list_pending_requests(db::transaction& tx, const base::uuid& user_id)
@@ -89,15 +90,15 @@ void erase_abandoned_requests(db::transaction& tx)
 }
 
 void drop_notification_request(
-    db::transaction& tx, const events::notification_requested& what, const std::string& why)
+    db::transaction& tx, const events::notification_requested& notification, const std::string& reason)
 {
-    tx.exec(update_dropped_request, what.user_id, what.deduplication_key, why);
+    tx.exec(update_dropped_request, notification.user_id, notification.deduplication_key, reason);
 }
 
-void link_request_to_notification(
-    db::transaction& tx, const events::notification_requested& what, const base::uuid& notification_id)
+void link_request_to_notification(db::transaction& tx, const events::notification_requested& notification,
+    const base::uuid& notification_id)
 {
-    tx.exec(update_notified, what.user_id, what.deduplication_key, notification_id);
+    tx.exec(update_notified, notification.user_id, notification.deduplication_key, notification_id);
 }
 
 void erase_request_texts(db::transaction& tx, const std::vector<base::uuid>& notifications)

@@ -13,7 +13,7 @@
 namespace coursegate::telegram_bot {
 
 // Changes nothing if the fact is already stored.
-void save_notification_request(db::transaction& tx, const events::notification_requested& what);
+void save_notification_request(db::transaction& tx, const events::notification_requested& notification);
 
 struct notification_request
 {
@@ -23,9 +23,9 @@ struct notification_request
 // The oldest first.
 std::vector<notification_request> list_pending_requests(db::transaction& tx, const base::uuid& user_id);
 void drop_notification_request(
-    db::transaction& tx, const events::notification_requested& what, const std::string& why);
-void link_request_to_notification(
-    db::transaction& tx, const events::notification_requested& what, const base::uuid& notification_id);
+    db::transaction& tx, const events::notification_requested& notification, const std::string& reason);
+void link_request_to_notification(db::transaction& tx, const events::notification_requested& notification,
+    const base::uuid& notification_id);
 
 // The request behind a notification that has not ended yet; nullopt if there is none.
 std::optional<events::notification_requested> find_request_of(

@@ -11,7 +11,7 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(lesson_unlock, (),
-    (course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed, is_summed_up, is_played))
+    (course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed, is_summary_sent, is_played))
 
 namespace {
 
@@ -51,7 +51,7 @@ constexpr db::statement select_next_due{"telegram.select_next_due",
 constexpr db::statement select_waiting{"telegram.select_waiting", R"(
     select course_id, lesson_id, is_backfill, enqueued_at, has_telegram_failed,
       is_backfill and exists (select from telegram.unlocked_lessons told where told.user_id = o.user_id
-        and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summed_up,
+        and told.course_id = o.course_id and told.is_backfill and told.notification_id is not null) as is_summary_sent,
       exists (select from accounts.v_lesson_views v
         where (v.user_id, v.course_id, v.lesson_id) = (o.user_id, o.course_id, o.lesson_id)) as is_played
     from telegram.unlocked_lessons o where user_id = $1 and notification_id is null and skip_reason is null
@@ -131,7 +131,7 @@ std::vector<notification_delays> publish_sent_events(
     db::transaction& tx, const std::vector<base::uuid>& notifications)
 {
     std::vector<notification_delays> out;
-    std::vector<events::envelope> all;
+    std::vector<events::envelope> envelopes;
     for (const auto& row : tx.exec(select_delivered, notifications)) {
         events::notification_sent event;
         event.notification_id = get<base::uuid>(row, "notification_id");
@@ -140,15 +140,15 @@ std::vector<notification_delays> publish_sent_events(
         event.course_id = get<std::int64_t>(row, "course_id");
         event.lesson_ids = get<std::vector<std::int64_t>>(row, "lesson_ids");
         event.notified_at = get<base::time_point>(row, "notified_at");
-        all.push_back(events::wrap("telegram-bot", event));
+        envelopes.push_back(events::wrap("telegram-bot", event));
         auto& delivered = out.emplace_back();
         delivered.channel = event.channel;
         for (const auto d :
             get_optional<std::vector<std::int64_t>>(row, "delays").value_or(std::vector<std::int64_t>()))
             delivered.delays.emplace_back(d);
     }
-    if (!all.empty())
-        outbox::add_envelopes(tx, all);
+    if (!envelopes.empty())
+        outbox::add_envelopes(tx, envelopes);
     return out;
 }
 
@@ -217,8 +217,8 @@ subscriber load_subscriber(db::transaction& tx, const base::uuid& user_id)
         out.muted_topics = get<std::vector<std::string>>(row, "muted_topics");
         if (const auto from = get_optional<int>(row, "quiet_from"))
             out.quiet_from = std::chrono::minutes(*from);
-        if (const auto to = get_optional<int>(row, "quiet_to"))
-            out.quiet_to = std::chrono::minutes(*to);
+        if (const auto quiet_to = get_optional<int>(row, "quiet_to"))
+            out.quiet_to = std::chrono::minutes(*quiet_to);
     }
     return out;
 }
@@ -237,15 +237,15 @@ std::vector<lesson_unlock> list_pending_unlocks(db::transaction& tx, const base:
 }
 
 void drop_unlock(
-    db::transaction& tx, const base::uuid& user_id, const lesson_unlock& unlock, const std::string& why)
+    db::transaction& tx, const base::uuid& user_id, const lesson_unlock& unlock, const std::string& reason)
 {
-    tx.exec(update_dropped, user_id, unlock.course_id, unlock.lesson_id, why);
+    tx.exec(update_dropped, user_id, unlock.course_id, unlock.lesson_id, reason);
 }
 
-void schedule_subscriber(db::transaction& tx, const base::uuid& user_id, std::optional<base::time_point> at,
-    bool is_urgent, bool notified)
+void schedule_subscriber(db::transaction& tx, const base::uuid& user_id,
+    std::optional<base::time_point> due_at, bool is_urgent, bool notified)
 {
-    tx.exec(update_subscriber, user_id, at, is_urgent, notified);
+    tx.exec(update_subscriber, user_id, due_at, is_urgent, notified);
 }
 
 std::vector<std::string> bots_reaching_user(
@@ -325,11 +325,11 @@ std::optional<std::string> find_recipient_email(db::transaction& tx, const base:
 }
 
 std::vector<notification_delays> record_email_outcome(
-    db::transaction& tx, const base::uuid& notification_id, mail::final_status how)
+    db::transaction& tx, const base::uuid& notification_id, mail::final_status status)
 {
-    tx.exec(update_email_outcome, notification_id, state_after_email(how));
+    tx.exec(update_email_outcome, notification_id, state_after_email(status));
     erase_request_texts(tx, {notification_id});
-    if (how != mail::final_status::sent)
+    if (status != mail::final_status::sent)
         return {};
     return publish_sent_events(tx, {notification_id});
 }

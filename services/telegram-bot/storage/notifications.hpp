@@ -70,10 +70,10 @@ std::optional<std::chrono::microseconds> time_until_next_subscriber(db::transact
 
 std::vector<lesson_unlock> list_pending_unlocks(db::transaction& tx, const base::uuid& user_id);
 void drop_unlock(
-    db::transaction& tx, const base::uuid& user_id, const lesson_unlock& unlock, const std::string& why);
+    db::transaction& tx, const base::uuid& user_id, const lesson_unlock& unlock, const std::string& reason);
 // Sets when the subscriber is due next. `notified`: this transaction creates a notification.
-void schedule_subscriber(db::transaction& tx, const base::uuid& user_id, std::optional<base::time_point> at,
-    bool is_urgent, bool notified);
+void schedule_subscriber(db::transaction& tx, const base::uuid& user_id,
+    std::optional<base::time_point> due_at, bool is_urgent, bool notified);
 
 // Those of `bots` that the student has talked to and not blocked.
 std::vector<std::string> bots_reaching_user(
@@ -118,7 +118,7 @@ delivery_results collect_delivery_results(db::transaction& tx);
 std::optional<std::string> find_recipient_email(db::transaction& tx, const base::uuid& notification_id);
 // Stores an email's outcome with its notification, and publishes notification_sent if the email was sent.
 std::vector<notification_delays> record_email_outcome(
-    db::transaction& tx, const base::uuid& notification_id, mail::final_status how);
+    db::transaction& tx, const base::uuid& notification_id, mail::final_status status);
 
 struct notification_backlog
 {

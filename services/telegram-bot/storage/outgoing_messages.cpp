@@ -150,10 +150,10 @@ std::optional<std::string> decrypt_message_secret(const base::keyring* keys, con
     const auto address =
         keys == nullptr ? std::nullopt : decrypt_secret(*keys, bot + "/" + key, secret_ciphertext);
     const auto mark = nlohmann::json(placeholder_url).dump();
-    const auto at = body.find(mark);
-    if (!address || at == body.npos)
+    const auto position = body.find(mark);
+    if (!address || position == body.npos)
         return std::nullopt;
-    body.replace(at, mark.size(), nlohmann::json(*address).dump());
+    body.replace(position, mark.size(), nlohmann::json(*address).dump());
     return body;
 }
 
@@ -161,45 +161,45 @@ std::optional<qr_image> parse_qr_image(const std::string& body)
 {
     if (body.find("\"qr_code\":") == body.npos) // quotes inside a text are escaped
         return std::nullopt;
-    const auto all = nlohmann::json::parse(body);
-    qr_image out{all.at("qr_code").get<std::string>(),
-        {{"caption", all.at("text").get<std::string>()}, {"parse_mode", "HTML"}}};
+    const auto parsed = nlohmann::json::parse(body);
+    qr_image out{parsed.at("qr_code").get<std::string>(),
+        {{"caption", parsed.at("text").get<std::string>()}, {"parse_mode", "HTML"}}};
     for (const auto* name : {"disable_notification", "reply_markup"})
-        if (all.contains(name))
-            out.parameters[name] = all.at(name).dump();
+        if (parsed.contains(name))
+            out.parameters[name] = parsed.at(name).dump();
     return out;
 }
 
-void enqueue_messages(db::transaction& tx, const std::vector<new_message>& all)
+void enqueue_messages(db::transaction& tx, const std::vector<new_message>& messages)
 {
     std::vector<std::string> bots, keys, bodies, edits_keys, change_bots, change_keys;
     std::vector<std::int64_t> chats, priorities, edits;
-    std::vector<bool> twice;
+    std::vector<bool> resend_flags;
     std::vector<std::optional<base::time_point>> not_before;
-    std::vector<std::string> boxes;
-    for (const auto& outgoing : all) {
+    std::vector<std::string> ciphertexts;
+    for (const auto& outgoing : messages) {
         bots.push_back(outgoing.bot);
         keys.push_back(outgoing.key);
         chats.push_back(outgoing.chat_id);
         priorities.push_back(static_cast<std::int64_t>(outgoing.priority));
         bodies.push_back(to_json(outgoing.content));
         // An edit can't add the contact button, so such a message is sent as a new one.
-        const bool is_change = (outgoing.edits != 0 || !outgoing.edited_message_key.empty()) &&
-                               !has_contact_button(outgoing.content);
-        edits.push_back(is_change ? outgoing.edits : 0);
-        edits_keys.push_back(is_change ? outgoing.edited_message_key : "");
-        twice.push_back(outgoing.resend_if_unconfirmed);
+        const bool is_edit = (outgoing.edits != 0 || !outgoing.edited_message_key.empty()) &&
+                             !has_contact_button(outgoing.content);
+        edits.push_back(is_edit ? outgoing.edits : 0);
+        edits_keys.push_back(is_edit ? outgoing.edited_message_key : "");
+        resend_flags.push_back(outgoing.resend_if_unconfirmed);
         not_before.push_back(outgoing.not_before);
-        boxes.push_back(outgoing.secret_ciphertext);
-        if (is_change) {
+        ciphertexts.push_back(outgoing.secret_ciphertext);
+        if (is_edit) {
             change_bots.push_back(outgoing.bot);
             change_keys.push_back(outgoing.key);
         }
     }
-    if (all.empty())
+    if (messages.empty())
         return;
-    tx.exec(insert_messages, bots, keys, chats, priorities, bodies, edits, edits_keys, twice,
-        db::timestamp_array(not_before), db::bytea_array_param(boxes));
+    tx.exec(insert_messages, bots, keys, chats, priorities, bodies, edits, edits_keys, resend_flags,
+        db::timestamp_array(not_before), db::bytea_array_param(ciphertexts));
     if (!change_keys.empty())
         tx.exec(drop_earlier_changes, change_bots, change_keys);
     for (const auto& bot : std::set<std::string>(bots.begin(), bots.end()))

@@ -51,7 +51,7 @@ std::optional<std::string> decrypt_message_secret(const base::keyring* keys, con
 
 // Adds messages to the send queue in the caller's transaction; the commit wakes the sender. An edit replaces earlier
 // edits of the same message that are still waiting. Throws std::logic_error for a secret that is not encrypted.
-void enqueue_messages(db::transaction& tx, const std::vector<new_message>& all);
+void enqueue_messages(db::transaction& tx, const std::vector<new_message>& messages);
 // If the message is still unsent at `from`, it waits until `until` (send_queue.hpp, apply_quiet_hours_and_expiry).
 void set_quiet_period(
     db::transaction& tx, const new_message& outgoing, base::time_point from, base::time_point until);

@@ -54,10 +54,10 @@ constexpr db::statement select_navigated_away{"checks.select_navigated_away", R"
         and later.edited_message_id = coalesce(own.message_id, own.edited_message_id)
       where own.bot = $1 and own.key = $2) as gone_on)"};
 
-void read_sync_result(const pqxx::row& row, sync_request& into)
+void read_sync_result(const pqxx::row& row, sync_request& out)
 {
-    into.outcome = db::get_optional<std::string>(row, "outcome").value_or("");
-    into.newly_passed_lesson_ids = db::get<std::vector<std::int64_t>>(row, "newly_passed_lesson_ids");
+    out.outcome = db::get_optional<std::string>(row, "outcome").value_or("");
+    out.newly_passed_lesson_ids = db::get<std::vector<std::int64_t>>(row, "newly_passed_lesson_ids");
 }
 
 } // namespace
@@ -73,13 +73,14 @@ void save_sync_status_message(db::transaction& tx, sync_status_message& status_m
     }
 }
 
-std::vector<sync_status_message> record_sync_result(db::transaction& tx, const sync_request& answered)
+std::vector<sync_status_message> record_sync_result(
+    db::transaction& tx, const sync_request& completed_request)
 {
-    tx.exec(upsert_result, answered.request_id, answered.course_id, answered.outcome,
-        answered.newly_passed_lesson_ids);
-    tx.exec(lock_messages, answered.request_id);
+    tx.exec(upsert_result, completed_request.request_id, completed_request.course_id,
+        completed_request.outcome, completed_request.newly_passed_lesson_ids);
+    tx.exec(lock_messages, completed_request.request_id);
     std::vector<sync_status_message> out;
-    for (const auto& row : tx.exec(select_messages, answered.request_id)) {
+    for (const auto& row : tx.exec(select_messages, completed_request.request_id)) {
         const auto bot = db::get<std::string>(row, "bot");
         const auto key = db::get<std::string>(row, "key");
         if (out.empty() || out.back().bot != bot || out.back().key != key) {

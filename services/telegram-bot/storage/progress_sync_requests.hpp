@@ -34,7 +34,8 @@ struct sync_status_message
 void save_sync_status_message(db::transaction& tx, sync_status_message& status_message);
 
 // Stores a response. Returns the messages that waited for it, each with all of its checks.
-std::vector<sync_status_message> record_sync_result(db::transaction& tx, const sync_request& answered);
+std::vector<sync_status_message> record_sync_result(
+    db::transaction& tx, const sync_request& completed_request);
 
 void purge_sync_requests(db::transaction& tx); // after two days
 

@@ -39,9 +39,9 @@ std::optional<courses::student_snapshot> read_public_courses(db::transaction& tx
 
 async::task<courses::student_snapshot> load_public_courses(db::pool& db)
 {
-    auto seen = co_await db.read_once([](db::transaction& tx) { return read_public_courses(tx, true); });
-    if (seen)
-        co_return std::move(*seen);
+    auto snapshot = co_await db.read_once([](db::transaction& tx) { return read_public_courses(tx, true); });
+    if (snapshot)
+        co_return std::move(*snapshot);
     co_return co_await db.snapshot([](db::transaction& tx) { return *read_public_courses(tx, false); });
 }
 

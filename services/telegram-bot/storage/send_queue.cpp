@@ -8,7 +8,7 @@
 namespace coursegate::telegram_bot {
 
 BOOST_DESCRIBE_STRUCT(outgoing_message, (),
-    (id, chat_id, priority, body, edits, by_key, resend_if_unconfirmed, attempt_count, was_unsure))
+    (id, chat_id, priority, body, edits, by_key, resend_if_unconfirmed, attempt_count, may_have_arrived))
 
 namespace {
 
@@ -46,7 +46,7 @@ constexpr db::statement claim_messages{"telegram.claim_messages", R"(
                 where t.bot = m.bot and t.key = m.edited_message_key and t.state in ('waiting', 'sending')) is null)
             order by m.priority, m.id limit $3) m) d where d.priority = 0 or d.number <= $4))
     returning m.id, m.chat_id, m.priority, m.body, m.resend_if_unconfirmed, m.attempt_count, m.edited_message_key is not null as by_key,
-      m.unconfirmed_at is not null as was_unsure, m.key, coalesce(m.secret_ciphertext, ''::bytea) as secret_ciphertext,
+      m.unconfirmed_at is not null as may_have_arrived, m.key, coalesce(m.secret_ciphertext, ''::bytea) as secret_ciphertext,
       coalesce(m.edited_message_id,
         (select t.message_id from messages t where t.bot = m.bot and t.key = m.edited_message_key), 0) as edits)",
     db::plan_each_call};
@@ -80,18 +80,18 @@ constexpr db::statement select_next{"telegram.select_next", R"(
 constexpr db::statement update_outcomes{"telegram.update_outcomes", R"(
     update messages m set state = g.state, message_id = coalesce(nullif(g.message_id, 0), m.message_id),
       failure = nullif(g.failure, ''), attempt_count = m.attempt_count + g.has_failed::int, claimed_by = null,
-      claimed_until = null, unconfirmed_at = case when g.is_unsure then now() else m.unconfirmed_at end,
+      claimed_until = null, unconfirmed_at = case when g.is_delivery_unknown then now() else m.unconfirmed_at end,
       edited_message_id = case when g.is_new then 0 else m.edited_message_id end,
       chat_id = coalesce(nullif(g.chat_id, 0), m.chat_id),
       done_at = case when g.state = 'waiting' then null else now() end
     from unnest($2::bigint[], $3::text[], $4::bigint[], $5::text[], $6::boolean[], $7::boolean[],
         $8::boolean[], $9::bigint[])
-      as g (id, state, message_id, failure, has_failed, is_unsure, is_new, chat_id)
+      as g (id, state, message_id, failure, has_failed, is_delivery_unknown, is_new, chat_id)
     where m.id = g.id and m.claimed_by = $1 and m.state = 'sending')",
     db::plan_each_call};
 
 // If an edit was sent as a new message, later edits apply to the new message.
-constexpr db::statement adopt{"telegram.adopt", R"(
+constexpr db::statement update_edit_target{"telegram.update_edit_target", R"(
     update messages t set message_id = m.message_id from messages m
     where m.id = any ($1::bigint[]) and t.bot = m.bot and t.key = m.edited_message_key
       and t.message_id is distinct from m.message_id)"};
@@ -170,8 +170,10 @@ const db::due_condition message_is_pending{
 std::size_t lock_bot_capacity(
     db::transaction& tx, const std::string& bot, const rate_limits& limits, std::size_t limit)
 {
-    const auto [ahead, closed] = lock_bot_rate_limit(tx, bot);
-    return closed.count() > 0 ? 0 : available_capacity(bot_send_rate(limits), ahead, claim_lookahead, limit);
+    const auto [used_ahead, remaining_pause] = lock_bot_rate_limit(tx, bot);
+    return remaining_pause.count() > 0
+               ? 0
+               : available_capacity(bot_send_rate(limits), used_ahead, claim_lookahead, limit);
 }
 
 void consume_bot_capacity(
@@ -184,63 +186,66 @@ void consume_bot_capacity(
 claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, const std::string& claim_owner,
     std::size_t limit, const rate_limits& limits)
 {
-    const auto of_bot = bot_send_rate(limits), of_chat = chat_send_rate(limits),
-               of_group = group_send_rate(limits);
-    const auto [ahead, closed] = lock_bot_rate_limit(tx, bot);
+    const auto bot_rate = bot_send_rate(limits), chat_rate = chat_send_rate(limits),
+               group_rate = group_send_rate(limits);
+    const auto [used_ahead, remaining_pause] = lock_bot_rate_limit(tx, bot);
     claimed_batch out;
     out.next_check = slow_poll_interval;
-    if (closed.count() > 0) {
-        out.next_check = std::min<microseconds>(closed, slow_poll_interval);
+    if (remaining_pause.count() > 0) {
+        out.next_check = std::min<microseconds>(remaining_pause, slow_poll_interval);
         return out;
     }
-    const auto reply_capacity = available_capacity(of_bot, ahead, claim_lookahead + reply_lookahead, limit);
-    const auto others = available_capacity(of_bot, ahead, claim_lookahead, limit);
+    const auto reply_capacity =
+        available_capacity(bot_rate, used_ahead, claim_lookahead + reply_lookahead, limit);
+    const auto other_capacity = available_capacity(bot_rate, used_ahead, claim_lookahead, limit);
     if (reply_capacity == 0) {
-        out.next_check = ahead - claim_lookahead - reply_lookahead;
+        out.next_check = used_ahead - claim_lookahead - reply_lookahead;
         return out;
     }
     const auto claim = [&](std::size_t max_total, std::size_t max_others, bool only_notifications) {
         for (const auto& row :
-            tx.exec(claim_messages, bot, claim_owner, max_total, max_others, of_chat.burst_window().count(),
-                of_group.burst_window().count(), send_claim_duration.count(), only_notifications))
+            tx.exec(claim_messages, bot, claim_owner, max_total, max_others, chat_rate.burst_window().count(),
+                group_rate.burst_window().count(), send_claim_duration.count(), only_notifications))
         {
             out.messages.push_back(db::read<outgoing_message>(row));
-            if (auto box = db::get_bytes(row, "secret_ciphertext"); !box.empty()) {
+            if (auto ciphertext = db::get_bytes(row, "secret_ciphertext"); !ciphertext.empty()) {
                 out.messages.back().key = db::get<std::string>(row, "key");
-                out.messages.back().secret_ciphertext = std::move(box);
+                out.messages.back().secret_ciphertext = std::move(ciphertext);
             }
         }
     };
-    claim(reply_capacity, others, false);
+    claim(reply_capacity, other_capacity, false);
     // Anybody can cause replies. When they take all capacity, one notification follows for every two of them.
     const auto replies =
         static_cast<std::size_t>(std::ranges::count(out.messages, 0, &outgoing_message::priority));
-    if (const auto share = std::min((replies + 1) / 2, limit - replies); replies >= others && share > 0)
+    if (const auto share = std::min((replies + 1) / 2, limit - replies);
+        replies >= other_capacity && share > 0)
         claim(share, share, true);
     std::ranges::sort(out.messages, {},
         [](const outgoing_message& outgoing) { return std::pair(outgoing.priority, outgoing.id); });
 
-    if (!out.messages.empty() && of_bot.interval.count() > 0) {
-        auto slot = ahead;
+    if (!out.messages.empty() && bot_rate.interval.count() > 0) {
+        auto slot = used_ahead;
         for (auto& m : out.messages) {
             m.after = m.priority == 0 ? microseconds(0) : slot;
-            slot += of_bot.interval;
+            slot += bot_rate.interval;
         }
         consume_bot_capacity(tx, bot, limits, out.messages.size());
     }
-    if (!out.messages.empty() && (of_chat.interval.count() > 0 || of_group.interval.count() > 0)) {
+    if (!out.messages.empty() && (chat_rate.interval.count() > 0 || group_rate.interval.count() > 0)) {
         std::vector<std::int64_t> chats;
         for (const auto& m : out.messages)
             chats.push_back(m.chat_id);
-        tx.exec(pace_chats, bot, chats, of_chat.interval.count(), of_group.interval.count());
+        tx.exec(pace_chats, bot, chats, chat_rate.interval.count(), group_rate.interval.count());
     }
 
-    const auto given_away = ahead + of_bot.interval * static_cast<std::int64_t>(out.messages.size());
-    if (out.messages.size() >= others) // there may be more than the capacity allowed
-        out.next_check = std::max<microseconds>(given_away - claim_lookahead / 2, microseconds(0));
+    const auto reserved_ahead =
+        used_ahead + bot_rate.interval * static_cast<std::int64_t>(out.messages.size());
+    if (out.messages.size() >= other_capacity) // there may be more than the capacity allowed
+        out.next_check = std::max<microseconds>(reserved_ahead - claim_lookahead / 2, microseconds(0));
     else {
         const auto next =
-            tx.exec(select_next, bot, of_chat.burst_window().count(), of_group.burst_window().count());
+            tx.exec(select_next, bot, chat_rate.burst_window().count(), group_rate.burst_window().count());
         const auto pause = db::get_optional<std::int64_t>(next[0], "pause");
         out.next_check = pause ? std::clamp<microseconds>(
                                      microseconds(*pause), std::chrono::milliseconds(10), slow_poll_interval)
@@ -250,27 +255,27 @@ claimed_batch claim_due_messages(db::transaction& tx, const std::string& bot, co
 }
 
 void record_send_outcomes(
-    db::transaction& tx, const std::string& claim_owner, const std::vector<send_outcome>& all)
+    db::transaction& tx, const std::string& claim_owner, const std::vector<send_outcome>& outcomes)
 {
-    std::vector<std::int64_t> ids, message_ids, chats, adopting;
+    std::vector<std::int64_t> ids, message_ids, chats, resent_edit_ids;
     std::vector<std::string> states, failures;
-    std::vector<bool> have_failed, are_unsure, are_new;
-    for (const auto& outcome : all) {
+    std::vector<bool> have_failed, unknown_delivery_flags, are_new;
+    for (const auto& outcome : outcomes) {
         ids.push_back(outcome.id);
         states.emplace_back(base::name_of(outcome.state));
         message_ids.push_back(outcome.message_id);
         failures.push_back(outcome.failure);
         have_failed.push_back(outcome.has_failed);
-        are_unsure.push_back(outcome.is_unsure);
+        unknown_delivery_flags.push_back(outcome.is_delivery_unknown);
         are_new.push_back(outcome.is_new);
         chats.push_back(outcome.chat_id);
         if (outcome.by_key && outcome.message_id != 0)
-            adopting.push_back(outcome.id);
+            resent_edit_ids.push_back(outcome.id);
     }
-    tx.exec(update_outcomes, claim_owner, ids, states, message_ids, failures, have_failed, are_unsure,
-        are_new, chats);
-    if (!adopting.empty())
-        tx.exec(adopt, adopting);
+    tx.exec(update_outcomes, claim_owner, ids, states, message_ids, failures, have_failed,
+        unknown_delivery_flags, are_new, chats);
+    if (!resent_edit_ids.empty())
+        tx.exec(update_edit_target, resent_edit_ids);
 }
 
 void pause_chat(

@@ -27,7 +27,7 @@ struct outgoing_message
     bool by_key = false;    // the message to edit was named by our key
     bool resend_if_unconfirmed = false;
     int attempt_count = 0;
-    bool was_unsure = false;            // an earlier try may have arrived
+    bool may_have_arrived = false;      // an earlier try may have arrived
     std::chrono::microseconds after{0}; // delay until its slot in the bot's rate limit
     std::string key{};                  // our key; set only with a secret_ciphertext
     std::string secret_ciphertext{};    // see decrypt_message_secret
@@ -63,15 +63,15 @@ struct send_outcome
     std::int64_t id = 0;
     message_state state = message_state::waiting; // waiting: it is tried again
     std::int64_t message_id = 0;
-    std::string failure;      // Telegram's error text
-    bool has_failed = false;  // the try counts against the limit of tries
-    bool is_unsure = false;   // delivery is unknown
-    bool is_new = false;      // the message to edit is gone: send a new message
-    bool by_key = false;      // copied from `outgoing_message`
-    std::int64_t chat_id = 0; // the new chat id; 0: unchanged
+    std::string failure;              // Telegram's error text
+    bool has_failed = false;          // the try counts against the limit of tries
+    bool is_delivery_unknown = false; // delivery is unknown
+    bool is_new = false;              // the message to edit is gone: send a new message
+    bool by_key = false;              // copied from `outgoing_message`
+    std::int64_t chat_id = 0;         // the new chat id; 0: unchanged
 };
 void record_send_outcomes(
-    db::transaction& tx, const std::string& claim_owner, const std::vector<send_outcome>& all);
+    db::transaction& tx, const std::string& claim_owner, const std::vector<send_outcome>& outcomes);
 
 // Pause a chat or a bot after a rate limit or a failed try. A pause is only ever extended, never shortened.
 void pause_chat(

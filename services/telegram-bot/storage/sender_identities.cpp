@@ -143,36 +143,36 @@ struct columns
 
 } // namespace
 
-std::vector<identity> identify_users(db::transaction& tx, const std::vector<update_sender>& all)
+std::vector<identity> identify_users(db::transaction& tx, const std::vector<update_sender>& senders)
 {
     std::vector<std::string> bots, back_bots;
     std::vector<std::int64_t> chats, back_chats;
     columns people, changed;
-    for (const auto& sender : all) {
+    for (const auto& sender : senders) {
         bots.push_back(sender.bot);
         chats.push_back(sender.chat_id);
-        people.add(sender.who);
+        people.add(sender.user);
     }
     const auto rows = tx.exec(select_people, bots, chats, people.ids, people.first_names, people.last_names,
         people.usernames, people.languages);
 
     std::vector<identity> out;
-    for (std::size_t i = 0; i < all.size(); ++i) {
+    for (std::size_t i = 0; i < senders.size(); ++i) {
         const auto row = rows[static_cast<pqxx::result::size_type>(i)];
-        const auto& sender = all[i];
-        identity one;
-        one.language = db::get<std::string>(row, "language");
+        const auto& sender = senders[i];
+        identity sender_identity;
+        sender_identity.language = db::get<std::string>(row, "language");
         if (const auto asked = db::get_optional<std::int64_t>(row, "asked"))
-            one.prompt = chat_prompt{sender.bot, sender.chat_id, *asked, db::get<std::string>(row, "step"),
-                db::get<std::string>(row, "data")};
-        one.account = student_from_row(row, sender.who.id);
-        if (db::get<bool>(row, "is_new") && !sender.is_overheard)
-            changed.add(sender.who);
+            sender_identity.prompt = chat_prompt{sender.bot, sender.chat_id, *asked,
+                db::get<std::string>(row, "step"), db::get<std::string>(row, "data")};
+        sender_identity.account = student_from_row(row, sender.user.id);
+        if (db::get<bool>(row, "is_new") && !sender.is_group_chatter)
+            changed.add(sender.user);
         if (db::get<bool>(row, "is_away")) {
             back_bots.push_back(sender.bot);
             back_chats.push_back(sender.chat_id);
         }
-        out.push_back(std::move(one));
+        out.push_back(std::move(sender_identity));
     }
     if (!changed.ids.empty())
         tx.exec(upsert_people, changed.ids, changed.first_names, changed.last_names, changed.usernames,
@@ -182,15 +182,16 @@ std::vector<identity> identify_users(db::transaction& tx, const std::vector<upda
     return out;
 }
 
-void erase_deleted_users(db::transaction& tx, const std::optional<base::uuid>& only)
+void erase_deleted_users(db::transaction& tx, const std::optional<base::uuid>& only_user_id)
 {
-    const auto left = db::column<base::uuid>(tx.exec(select_deleted_users, only), "user_id");
-    if (!left.empty())
+    const auto deleted_user_ids =
+        db::column<base::uuid>(tx.exec(select_deleted_users, only_user_id), "user_id");
+    if (!deleted_user_ids.empty())
         for (const auto& statement : {delete_unlocks, delete_requested, delete_unsolicited,
                  delete_notifications, delete_emails, delete_subscribers})
-            tx.exec(statement, left);
-    tx.exec(update_gift_receivers, only);
-    tx.exec(delete_dialogues_about, only);
+            tx.exec(statement, deleted_user_ids);
+    tx.exec(update_gift_receivers, only_user_id);
+    tx.exec(delete_dialogues_about, only_user_id);
     for (const auto& statement :
         {delete_messages, delete_dialogues, delete_names, delete_unmatched_user_gifts})
         tx.exec(statement);

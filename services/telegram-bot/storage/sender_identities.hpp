@@ -17,9 +17,9 @@ namespace coursegate::telegram_bot {
 struct update_sender
 {
     std::string bot;
-    telegram_user who;
+    telegram_user user;
     std::int64_t chat_id = 0;
-    bool is_overheard = false; // talks to others in a group, so the name is not kept
+    bool is_group_chatter = false; // talks to others in a group, so the name is not kept
 };
 
 struct identity
@@ -30,10 +30,10 @@ struct identity
 };
 
 // One identity per sender, in order. A gone chat becomes usable again when a person writes in it.
-std::vector<identity> identify_users(db::transaction& tx, const std::vector<update_sender>& all);
+std::vector<identity> identify_users(db::transaction& tx, const std::vector<update_sender>& senders);
 
-// Erases the data of people who have deleted their accounts: of `only`, or of all such people.
-void erase_deleted_users(db::transaction& tx, const std::optional<base::uuid>& only = {});
+// Erases the data of people who have deleted their accounts: of `only_user_id`, or of all such people.
+void erase_deleted_users(db::transaction& tx, const std::optional<base::uuid>& only_user_id = {});
 
 // Erases the names of people without an account who have been silent for a month.
 void purge_unlinked_users(db::transaction& tx);

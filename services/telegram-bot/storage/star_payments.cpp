@@ -26,9 +26,9 @@ constexpr db::statement update_cancelled_invoice{"telegram.update_cancelled_invo
 
 void add_star_payment(db::transaction& tx, const star_payment& payment)
 {
-    const auto added = tx.exec(insert_payment, payment.charge_id, payment.bot, payment.telegram_id,
+    const auto inserted = tx.exec(insert_payment, payment.charge_id, payment.bot, payment.telegram_id,
         payment.payment_id, payment.stars, payment.paid_at);
-    if (added.affected_rows() > 0)
+    if (inserted.affected_rows() > 0)
         outbox::add(
             tx, "telegram-bot", events::stars_paid{payment.payment_id, payment.charge_id, payment.stars});
 }

@@ -99,12 +99,13 @@ admission check_sender_limits(db::transaction& tx, const unsolicited_notificatio
 {
     const bool is_offer = notification.kind == unsolicited_kind::offer;
     const bool is_video = notification.kind == unsolicited_kind::video;
-    const auto found = tx.exec(select_senders, notification.user_id, notification.course_id, !is_video)[0];
+    const auto senders_row =
+        tx.exec(select_senders, notification.user_id, notification.course_id, !is_video)[0];
     const bool is_ticket = notification.deduplication_key.starts_with("tickets/");
-    if (is_offer && !is_ticket && db::get<bool>(found, "is_closed"))
+    if (is_offer && !is_ticket && db::get<bool>(senders_row, "is_closed"))
         return {"the course is closed for the student"};
-    auto senders = db::get<std::vector<std::string>>(found, "authors");
-    const bool is_student = db::get<bool>(found, "is_student");
+    auto senders = db::get<std::vector<std::string>>(senders_row, "authors");
+    const bool is_student = db::get<bool>(senders_row, "is_student");
     if (is_video && (is_student || senders.empty()))
         return {};
     if (has_blocked_course(tx, notification.user_id, notification.course_id))

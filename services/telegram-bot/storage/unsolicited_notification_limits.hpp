@@ -35,7 +35,7 @@ struct unsolicited_notification
 
 struct admission
 {
-    std::string dropped; // why the notification must not go out; empty: it may
+    std::string drop_reason; // why the notification must not go out; empty: it may
     std::optional<base::uuid>
         token{};             // for the link that blocks the senders; nullopt: the notification has no link
     bool is_student = false; // of the senders; set beside a token

@@ -81,12 +81,12 @@ constexpr db::statement delete_old_updates{"telegram.delete_old_updates",
 const db::due_condition update_is_pending{
     std::chrono::seconds(1), "exists (select from updates where handled_at is null)"};
 
-stored_updates store_updates(db::transaction& tx, const std::string& bot, const std::vector<new_update>& all,
-    const std::string& claim_owner)
+stored_updates store_updates(db::transaction& tx, const std::string& bot,
+    const std::vector<new_update>& updates, const std::string& claim_owner)
 {
     std::vector<std::int64_t> ids, chats;
     std::vector<std::string> bodies;
-    for (const auto& update : all) {
+    for (const auto& update : updates) {
         ids.push_back(update.id);
         chats.push_back(update.chat_id);
         bodies.push_back(update.body);
@@ -98,7 +98,7 @@ stored_updates store_updates(db::transaction& tx, const std::string& bot, const 
             out.claimed.insert(db::get<std::int64_t>(row, "update_id"));
         else
             out.has_unclaimed = true;
-    for (const auto& u : all)
+    for (const auto& u : updates)
         if (u.side_effect)
             u.side_effect(tx);
     return out;
@@ -122,11 +122,11 @@ std::vector<pending_update> claim_pending_updates(db::transaction& tx, const std
 }
 
 void renew_update_claims(
-    db::transaction& tx, const std::string& claim_owner, const std::vector<pending_update>& all)
+    db::transaction& tx, const std::string& claim_owner, const std::vector<pending_update>& updates)
 {
     std::vector<std::string> bots;
     std::vector<std::int64_t> ids, chats;
-    for (const auto& update : all) {
+    for (const auto& update : updates) {
         bots.push_back(update.bot);
         ids.push_back(update.id);
         chats.push_back(update.chat_id);
@@ -148,34 +148,34 @@ void release_update_claims(db::transaction& tx, const std::string& claim_owner)
 // The commit is asynchronous. If a database crash loses it, the update is handled again. None of its messages
 // has been sent by then, because the sender's own commit flushes this one first.
 bool commit_update_results(
-    db::transaction& tx, const std::string& claim_owner, const std::vector<const update_result*>& all)
+    db::transaction& tx, const std::string& claim_owner, const std::vector<const update_result*>& results)
 {
     tx.commit_asynchronously();
     std::vector<std::string> bots, failures;
     std::vector<std::int64_t> ids, chats;
-    for (const auto* result : all) {
+    for (const auto* result : results) {
         bots.push_back(result->bot);
         chats.push_back(result->chat_id);
         ids.push_back(result->update_id);
         failures.push_back(result->failure);
     }
-    std::set<std::pair<std::string, std::int64_t>> ours;
-    bool more = false;
+    std::set<std::pair<std::string, std::int64_t>> owned_updates;
+    bool has_more = false;
     for (const auto& r : tx.exec(finish, claim_owner, bots, ids, failures, chats)) {
-        ours.emplace(db::get<std::string>(r, "bot"), db::get<std::int64_t>(r, "update_id"));
-        more = more || db::get<bool>(r, "more");
+        owned_updates.emplace(db::get<std::string>(r, "bot"), db::get<std::int64_t>(r, "update_id"));
+        has_more = has_more || db::get<bool>(r, "more");
     }
     std::vector<new_message> messages;
-    for (const auto* t : all)
-        if (ours.contains({t->bot, t->update_id}))
+    for (const auto* t : results)
+        if (owned_updates.contains({t->bot, t->update_id}))
             messages.insert(messages.end(), t->messages.begin(), t->messages.end());
     if (!messages.empty())
         enqueue_messages(tx, messages);
-    for (const auto* t : all)
-        if (ours.contains({t->bot, t->update_id}))
+    for (const auto* t : results)
+        if (owned_updates.contains({t->bot, t->update_id}))
             for (const auto& write : t->writes)
                 write(tx);
-    return more;
+    return has_more;
 }
 
 inbox_size measure_inbox_backlog(db::transaction& tx)

@@ -37,8 +37,8 @@ struct stored_updates
 // An update that is already stored changes nothing. With a `claim_owner`, updates of chats with no backlog are claimed
 // at once, which saves a query. Pass a claim owner only if the caller alone stores this bot's updates: with two
 // writers, one chat could get two claim owners.
-stored_updates store_updates(db::transaction& tx, const std::string& bot, const std::vector<new_update>& all,
-    const std::string& claim_owner = {});
+stored_updates store_updates(db::transaction& tx, const std::string& bot,
+    const std::vector<new_update>& updates, const std::string& claim_owner = {});
 
 struct pending_update
 {
@@ -66,7 +66,7 @@ std::vector<pending_update> claim_pending_updates(db::transaction& tx, const std
     const std::vector<std::string>& bots, const chat_cursor& after, int limit);
 // Renews the claims of updates that take long.
 void renew_update_claims(
-    db::transaction& tx, const std::string& claim_owner, const std::vector<pending_update>& all);
+    db::transaction& tx, const std::string& claim_owner, const std::vector<pending_update>& updates);
 // Retries the update after `pause`. The chat waits for it, and the claim owner's other updates of that chat are
 // released.
 void postpone_update(db::transaction& tx, const std::string& claim_owner, const pending_update& pending,
@@ -87,7 +87,7 @@ struct update_result
 
 // Commits the updates. Returns whether one of their chats has more unclaimed updates.
 bool commit_update_results(
-    db::transaction& tx, const std::string& claim_owner, const std::vector<const update_result*>& all);
+    db::transaction& tx, const std::string& claim_owner, const std::vector<const update_result*>& results);
 
 struct inbox_size
 {

@@ -55,9 +55,9 @@ struct chat_fixture : testkit::database
         std::vector<http::route> out;
         for (const auto* path :
             {"/v1/telegram-links", "/v1/telegram-links/emails", "/v1/telegram-links/pages"})
-            out.push_back({"POST", path, [this](http::request& r) -> async::task<http::response> {
-                               requests.push_back(r);
-                               const auto found = responses.find(r.path);
+            out.push_back({"POST", path, [this](http::request& request) -> async::task<http::response> {
+                               requests.push_back(request);
+                               const auto found = responses.find(request.path);
                                co_return found == responses.end() ? http::response::text(500, "")
                                                                   : found->second;
                            }});
@@ -90,9 +90,9 @@ struct chat_fixture : testkit::database
         return out;
     }
 
-    message run_handler(update_handler u, const update_context& t)
+    message run_handler(update_handler handler, const update_context& update)
     {
-        const auto out = testkit::run(loop, [&]() -> async::task<response> { return u(*ctx, t); });
+        const auto out = testkit::run(loop, [&]() -> async::task<response> { return handler(*ctx, update); });
         REQUIRE(out.replies.size() == 1);
         asks = !out.writes.empty();
         return out.replies[0].content;
@@ -107,10 +107,10 @@ bool mentions(const std::string& text, const std::string& part)
 }
 
 // The values of all buttons, in order.
-std::vector<std::string> button_values(const message& m)
+std::vector<std::string> button_values(const message& message)
 {
     std::vector<std::string> out;
-    for (const auto& row : m.rows)
+    for (const auto& row : message.rows)
         for (const auto& b : row)
             out.push_back(b.action == button::kind::contact ? "contact" : b.value);
     return out;
@@ -132,129 +132,137 @@ using list = std::vector<std::string>;
 
 TEST_CASE("an unlinked user is offered the available linking methods")
 {
-    chat_fixture c;
-    c.responses["/v1/telegram-links/pages"] =
+    chat_fixture fixture;
+    fixture.responses["/v1/telegram-links/pages"] =
         link_options_response("https://watch.example.org/x?token=1", true, true);
-    const auto t = c.make_update();
-    CHECK(button_values(c.run_handler(show_link_options, t)) ==
+    const auto update = fixture.make_update();
+    CHECK(button_values(fixture.run_handler(show_link_options, update)) ==
           list{"https://watch.example.org/x?token=1", "link_email", "link_phone", "courses"});
-    REQUIRE(c.requests.size() == 1);
-    CHECK(c.requests[0].headers.get("Authorization") == "Bearer token-of-bot");
-    CHECK(c.requests[0].headers.get("Idempotency-Key") == t.idempotency_key());
-    CHECK_FALSE(c.requests[0].headers.has("X-Actor"));
-    const auto body = nlohmann::json::parse(c.requests[0].body);
+    REQUIRE(fixture.requests.size() == 1);
+    CHECK(fixture.requests[0].headers.get("Authorization") == "Bearer token-of-bot");
+    CHECK(fixture.requests[0].headers.get("Idempotency-Key") == update.idempotency_key());
+    CHECK_FALSE(fixture.requests[0].headers.has("X-Actor"));
+    const auto body = nlohmann::json::parse(fixture.requests[0].body);
     CHECK(body == nlohmann::json{{"telegram_id", 42}, {"bot", "course_bot"}});
 
-    c.responses["/v1/telegram-links/pages"] = link_options_response(nullptr, false, false);
-    const auto alone = c.run_handler(show_link_options, c.make_update());
+    fixture.responses["/v1/telegram-links/pages"] = link_options_response(nullptr, false, false);
+    const auto alone = fixture.run_handler(show_link_options, fixture.make_update());
     CHECK(button_values(alone) == list{"courses"});
     CHECK(mentions(alone.html, "Ask the course author for an invite link"));
 
-    auto in_group = c.make_update();
+    auto in_group = fixture.make_update();
     in_group.update.is_group = true;
-    CHECK(button_values(c.run_handler(show_link_options, in_group)) == list{"https://t.me/course_bot"});
-    auto known = c.make_update();
-    known.account.emplace();
-    CHECK(mentions(c.run_handler(show_link_options, known).html, "already linked"));
-    CHECK(c.requests.size() == 2);
+    CHECK(button_values(fixture.run_handler(show_link_options, in_group)) == list{"https://t.me/course_bot"});
+    auto linked_update = fixture.make_update();
+    linked_update.account.emplace();
+    CHECK(mentions(fixture.run_handler(show_link_options, linked_update).html, "already linked"));
+    CHECK(fixture.requests.size() == 2);
 
-    c.responses["/v1/telegram-links/pages"] =
+    fixture.responses["/v1/telegram-links/pages"] =
         http::response::json(201, {{"url", "https://watch.example.org/x"}, {"has_return_link", true}});
-    const auto returned = c.run_handler(handle_start, c.make_update());
+    const auto returned = fixture.run_handler(handle_start, fixture.make_update());
     CHECK(returned.html.starts_with("One step is left."));
     CHECK(button_values(returned).front() == "https://watch.example.org/x");
 }
 
 TEST_CASE("the bot asks for an email address and then its verification code, in the user's language")
 {
-    chat_fixture c;
-    auto pressed = c.make_update("uk");
-    pressed.update.kind = update_kind::button_pressed;
-    pressed.update.data = "link_email";
-    c.run_handler(show_link_options, pressed);
-    CHECK(c.asks);
+    chat_fixture fixture;
+    auto button_update = fixture.make_update("uk");
+    button_update.update.kind = update_kind::button_pressed;
+    button_update.update.data = "link_email";
+    fixture.run_handler(show_link_options, button_update);
+    CHECK(fixture.asks);
 
-    CHECK(mentions(c.run_handler(handle_linking_input, c.text_update("anna", "link.email")).html,
+    CHECK(mentions(fixture.run_handler(handle_linking_input, fixture.text_update("anna", "link.email")).html,
         "The email address must contain an @"));
-    c.responses["/v1/telegram-links/emails"] = http::response::json(202, {{"expires_at", "x"}});
-    const auto sent =
-        c.run_handler(handle_linking_input, c.text_update("a&b@example.org\u00A0", "link.email", "uk"));
+    fixture.responses["/v1/telegram-links/emails"] = http::response::json(202, {{"expires_at", "x"}});
+    const auto sent = fixture.run_handler(
+        handle_linking_input, fixture.text_update("a&b@example.org\u00A0", "link.email", "uk"));
     CHECK(mentions(sent.html, "a&amp;b@example.org"));
-    CHECK(nlohmann::json::parse(c.requests.back().body).at("language") == "uk");
+    CHECK(nlohmann::json::parse(fixture.requests.back().body).at("language") == "uk");
     CHECK(button_values(sent) == list{"link_resend", "link"});
-    c.stub_error("/v1/telegram-links/emails", 429, "too_many_requests");
-    CHECK(mentions(c.run_handler(handle_linking_input, c.text_update("a@example.org", "link.email")).html,
+    fixture.stub_error("/v1/telegram-links/emails", 429, "too_many_requests");
+    CHECK(mentions(
+        fixture.run_handler(handle_linking_input, fixture.text_update("a@example.org", "link.email")).html,
         "in an hour"));
 
-    c.stub_error("/v1/telegram-links", 409, "wrong_code");
-    CHECK(mentions(
-        c.run_handler(handle_linking_input, c.text_update("1", "link.code")).html, "Incorrect code"));
-    c.stub_error("/v1/telegram-links", 404, "proof_not_found");
-    CHECK(button_values(c.run_handler(handle_linking_input, c.text_update("1", "link.code"))) ==
+    fixture.stub_error("/v1/telegram-links", 409, "wrong_code");
+    CHECK(mentions(fixture.run_handler(handle_linking_input, fixture.text_update("1", "link.code")).html,
+        "Incorrect code"));
+    fixture.stub_error("/v1/telegram-links", 404, "proof_not_found");
+    CHECK(button_values(fixture.run_handler(handle_linking_input, fixture.text_update("1", "link.code"))) ==
           list{"link_resend", "link"});
-    c.responses["/v1/telegram-links"] =
+    fixture.responses["/v1/telegram-links"] =
         http::response::json(200, {{"user_id", "x"}, {"first_name", "Anna & Co"}, {"is_new", true}});
-    const auto done = c.run_handler(handle_linking_input, c.text_update("1234 5678", "link.code"));
-    CHECK(mentions(done.html, "Your account is linked, Anna &amp; Co"));
-    CHECK(button_values(done) == list{"courses"});
-    CHECK(nlohmann::json::parse(c.requests.back().body).at("code") == "1234 5678");
+    const auto result =
+        fixture.run_handler(handle_linking_input, fixture.text_update("1234 5678", "link.code"));
+    CHECK(mentions(result.html, "Your account is linked, Anna &amp; Co"));
+    CHECK(button_values(result) == list{"courses"});
+    CHECK(nlohmann::json::parse(fixture.requests.back().body).at("code") == "1234 5678");
 }
 
 TEST_CASE("a link or a phone number verifies an account, and every rejection says what to do")
 {
-    chat_fixture c;
-    auto by_link = c.make_update();
+    chat_fixture fixture;
+    auto by_link = fixture.make_update();
     by_link.argument = "link_5f0c";
-    auto by_phone = c.make_update();
+    auto by_phone = fixture.make_update();
     by_phone.update.phone = "380501234567";
-    auto known = by_link;
-    known.account.emplace();
-    auto pressed = c.make_update();
-    pressed.update.kind = update_kind::button_pressed;
-    pressed.update.data = "link_phone";
-    CHECK(button_values(c.run_handler(show_link_options, pressed)) == list{"contact"});
+    auto linked_update = by_link;
+    linked_update.account.emplace();
+    auto button_update = fixture.make_update();
+    button_update.update.kind = update_kind::button_pressed;
+    button_update.update.data = "link_phone";
+    CHECK(button_values(fixture.run_handler(show_link_options, button_update)) == list{"contact"});
 
     // Neither links anything before the user has seen whose account it is and who created it.
-    c.responses["/v1/telegram-links"] =
+    fixture.responses["/v1/telegram-links"] =
         http::response::json(202, nlohmann::json::parse(R"({"question": "q1", "accounts": [
         {"name": "<Vera>", "email": "mine@bob.example", "made_by": "Bob, bob@example.net", "is_self_registered": false,
          "has_stepik": true, "purchases": ["<Go>"]}]})"));
     for (const auto& question :
-        {c.run_handler(link_by_token, by_link), c.run_handler(link_by_phone, by_phone)})
+        {fixture.run_handler(link_by_token, by_link), fixture.run_handler(link_by_phone, by_phone)})
     {
         CHECK(mentions(question.html, "&lt;Vera&gt;"));
         CHECK(mentions(question.html, "Created by Bob"));
         CHECK(mentions(question.html, "It is linked to Stepik. It has a purchase in “&lt;Go&gt;”."));
         CHECK(button_values(question) == list{"link_yes_q1", "link"});
     }
-    for (const auto& call : c.requests)
+    for (const auto& call : fixture.requests)
         CHECK(nlohmann::json::parse(call.body).at("require_confirmation") == true);
-    c.responses["/v1/telegram-links"] = http::response::json(200, {{"first_name", "Vera"}, {"is_new", true}});
-    pressed.update.data = "link_yes_q1";
-    CHECK(mentions(c.run_handler(show_link_options, pressed).html, "Your account is linked, Vera"));
-    CHECK(nlohmann::json::parse(c.requests.back().body).at("question") == "q1");
+    fixture.responses["/v1/telegram-links"] =
+        http::response::json(200, {{"first_name", "Vera"}, {"is_new", true}});
+    button_update.update.data = "link_yes_q1";
+    CHECK(
+        mentions(fixture.run_handler(show_link_options, button_update).html, "Your account is linked, Vera"));
+    CHECK(nlohmann::json::parse(fixture.requests.back().body).at("question") == "q1");
 
-    c.responses["/v1/telegram-links"] = http::response::json(202, nlohmann::json::parse(R"({"question": "q2",
+    fixture.responses["/v1/telegram-links"] =
+        http::response::json(202, nlohmann::json::parse(R"({"question": "q2",
         "accounts": [{"name": "Max"}, {"name": "Vera"}], "ending_sign_in_methods": ["email", "google"]})"));
-    CHECK(mentions(c.run_handler(link_by_token, known).html, "will stop working: Email, Google."));
+    CHECK(mentions(
+        fixture.run_handler(link_by_token, linked_update).html, "will stop working: Email, Google."));
 
-    c.stub_error("/v1/telegram-links", 404, "proof_not_found");
-    CHECK(mentions(c.run_handler(link_by_token, by_link).html, "already used"));
-    CHECK(nlohmann::json::parse(c.requests.back().body).at("token") == "5f0c");
-    CHECK(button_values(c.run_handler(link_by_token, known)) == list{"link_other"});
-    CHECK(mentions(c.run_handler(link_by_token, by_link).html, "sign in again"));
-    CHECK(mentions(c.run_handler(link_by_phone, by_phone).html, "No new student has this phone number"));
-    CHECK(nlohmann::json::parse(c.requests.back().body).at("phone") == "380501234567");
-    c.stub_error("/v1/telegram-links", 409, "duplicate");
-    CHECK(mentions(c.run_handler(link_by_token, known).html, "Merge them"));
-    CHECK(button_values(c.run_handler(link_by_token, known)) ==
+    fixture.stub_error("/v1/telegram-links", 404, "proof_not_found");
+    CHECK(mentions(fixture.run_handler(link_by_token, by_link).html, "already used"));
+    CHECK(nlohmann::json::parse(fixture.requests.back().body).at("token") == "5f0c");
+    CHECK(button_values(fixture.run_handler(link_by_token, linked_update)) == list{"link_other"});
+    CHECK(mentions(fixture.run_handler(link_by_token, by_link).html, "sign in again"));
+    CHECK(
+        mentions(fixture.run_handler(link_by_phone, by_phone).html, "No new student has this phone number"));
+    CHECK(nlohmann::json::parse(fixture.requests.back().body).at("phone") == "380501234567");
+    fixture.stub_error("/v1/telegram-links", 409, "duplicate");
+    CHECK(mentions(fixture.run_handler(link_by_token, linked_update).html, "Merge them"));
+    CHECK(button_values(fixture.run_handler(link_by_token, linked_update)) ==
           list{"link_other", "https://watch.example.org/profile/identities", "courses"});
-    c.stub_error("/v1/telegram-links", 409, "has_another_account");
-    CHECK(mentions(c.run_handler(link_by_phone, by_phone).html, "linked to a different Telegram account"));
+    fixture.stub_error("/v1/telegram-links", 409, "has_another_account");
+    CHECK(mentions(
+        fixture.run_handler(link_by_phone, by_phone).html, "linked to a different Telegram account"));
 
     // Wrong settings and an unavailable gateway are not user errors, so the update is retried.
-    c.stub_error("/v1/telegram-links", 401, "unauthorized");
-    CHECK_THROWS_AS(c.run_handler(link_by_token, by_link), base::dependency_down);
-    c.responses.clear();
-    CHECK_THROWS_AS(c.run_handler(link_by_token, by_link), base::dependency_down);
+    fixture.stub_error("/v1/telegram-links", 401, "unauthorized");
+    CHECK_THROWS_AS(fixture.run_handler(link_by_token, by_link), base::dependency_down);
+    fixture.responses.clear();
+    CHECK_THROWS_AS(fixture.run_handler(link_by_token, by_link), base::dependency_down);
 }

@@ -64,42 +64,42 @@ struct webinar_fixture : staff_fixture
         out.teams = {{5, rights}};
         out.route_needs = site::right::students;
         std::string names;
-        for (const auto one : rights)
-            names += (names.empty() ? "" : ",") + std::string(slices::to_string(one));
+        for (const auto right : rights)
+            names += (names.empty() ? "" : ",") + std::string(slices::to_string(right));
         sql("insert into accounts.team_members values (5, '" + base::to_string(out.user_id) + "', '{" +
             names + "}')");
         return out;
     }
 
-    broadcast draft(db::transaction& tx, const site::visitor& who, const std::string& terms)
+    broadcast draft(db::transaction& tx, const site::visitor& viewer, const std::string& terms)
     {
-        auto out = resolve_broadcast_target(tx, who, {validate_audience(terms, "audience")}).draft;
+        auto out = resolve_broadcast_target(tx, viewer, {validate_audience(terms, "audience")}).draft;
         out.id = base::new_uuid();
         out.text = "Hello";
         return out;
     }
 
-    async::task<base::uuid> schedule(const site::visitor& who)
+    async::task<base::uuid> schedule(const site::visitor& viewer)
     {
         co_return co_await pool.transact([&](db::transaction& tx) {
-            auto b = draft(tx, who, did_not_buy);
-            b.send_at = base::now() + std::chrono::hours(1);
+            auto broadcast = draft(tx, viewer, did_not_buy);
+            broadcast.send_at = base::now() + std::chrono::hours(1);
             site::actor by;
-            by.who = who.name();
-            send_broadcast(tx, *ctx, by, b);
-            return b.id;
+            by.principal = viewer.name();
+            send_broadcast(tx, *ctx, by, broadcast);
+            return broadcast.id;
         });
     }
 
     // Runs a broadcaster until `condition`, a query, finds a row.
     async::task<void> run_until(std::string condition)
     {
-        broadcaster b(loop.get_executor(), *ctx);
-        co_await b.start();
+        broadcaster worker(loop.get_executor(), *ctx);
+        co_await worker.start();
         auto holds = [&] { return query_number("select count(*) from (" + condition + ") found") > 0; };
         const bool has_happened = co_await testkit::eventually_async(30s, holds);
         CHECK(has_happened);
-        co_await b.stop();
+        co_await worker.stop();
     }
 
     site::visitor owner;
@@ -110,15 +110,16 @@ struct webinar_fixture : staff_fixture
 
 TEST_CASE("filters combine, and an offer is emailed only with this seller's consent", "[with-all]")
 {
-    webinar_fixture w;
-    w.run_scenario([&]() -> async::task<void> {
-        w.ctx->has_mail = true;
+    webinar_fixture fixture;
+    fixture.run_scenario([&]() -> async::task<void> {
+        fixture.ctx->has_mail = true;
         // By email, and unreachable.
-        const auto reach = [&](std::string terms, bool is_offer) -> async::task<std::pair<int, int>> {
-            co_return co_await w.pool.snapshot([&](db::transaction& tx) {
-                auto b = w.draft(tx, w.owner, terms);
+        const auto count_recipients = [&](std::string terms,
+                                          bool is_offer) -> async::task<std::pair<int, int>> {
+            co_return co_await fixture.pool.snapshot([&](db::transaction& tx) {
+                auto b = fixture.draft(tx, fixture.owner, terms);
                 b.is_offer = is_offer;
-                const auto n = preview_broadcast(tx, b, available_transports(*w.ctx)).reach;
+                const auto n = preview_broadcast(tx, b, available_transports(*fixture.ctx)).reach;
                 return std::pair(n.by_email, n.unreachable);
             });
         };
@@ -126,19 +127,19 @@ TEST_CASE("filters combine, and an offer is emailed only with this seller's cons
             {"attended:" + webinar, 4}, {"event_buyers:" + webinar, 1}, {did_not_buy, 3},
             {"-attended:" + webinar, 1}, {"contacts", 5}, {"students", 0},
             {"buyers:00000000-0000-4000-8000-000000000005", 1}};
-        for (const auto& one : sizes) {
-            INFO(one.first);
-            const auto found = co_await reach(one.first, false);
-            CHECK(found == std::pair(one.second, 0));
+        for (const auto& entry : sizes) {
+            INFO(entry.first);
+            const auto counts = co_await count_recipients(entry.first, false);
+            CHECK(counts == std::pair(entry.second, 0));
         }
-        auto offer = co_await reach(did_not_buy, true);
+        auto offer = co_await count_recipients(did_not_buy, true);
         CHECK(offer == std::pair(1, 2));
-        w.sql(
+        fixture.sql(
             "update accounts.users set marketing_consent_changed_at = now() where email = '2003@example.org'");
-        offer = co_await reach(did_not_buy, true);
+        offer = co_await count_recipients(did_not_buy, true);
         CHECK(offer == std::pair(0, 3));
     });
-    CHECK(w.query_number(R"(
+    CHECK(fixture.query_number(R"(
     select count(*) filter (where is_stranger) from telegram.delivery_routes(array(select holder_id from tickets.tickets),
       '{5, 5, 5, 5, 5}', '{5}', null, false, '{}', true))") == 0);
 }
@@ -148,28 +149,28 @@ TEST_CASE(
 {
     using site::audience_use;
     using site::right;
-    webinar_fixture w;
-    auto rival = w.owner;
-    rival.user_id = w.add_staff(12, "author", 6);
+    webinar_fixture fixture;
+    auto rival = fixture.owner;
+    rival.user_id = fixture.add_staff(12, "author", 6);
     rival.authors_of = {6};
-    const auto curator = w.add_member({right::students});
-    w.run_scenario([&]() -> async::task<void> {
-        const auto sent = co_await w.schedule(w.owner);
-        std::vector<std::pair<site::visitor, std::string>> expected{{w.owner, "mx mx mx"},
-            {rival, "-- -- --"}, {curator, "m- -- --"}, {w.add_member({right::sales}), "-- -- --"},
-            {w.add_member({right::students, right::sales}), "m- m- m-"},
-            {w.add_member({right::students, right::exports}), "mx -- --"},
-            {w.add_member({right::sales, right::exports}), "-- -- -x"},
-            {w.add_member({right::homework, right::course, right::free_access}), "-- -- --"}};
-        const auto allowed = co_await w.pool.snapshot([&](db::transaction& tx) {
+    const auto curator = fixture.add_member({right::students});
+    fixture.run_scenario([&]() -> async::task<void> {
+        const auto sent = co_await fixture.schedule(fixture.owner);
+        std::vector<std::pair<site::visitor, std::string>> expected{{fixture.owner, "mx mx mx"},
+            {rival, "-- -- --"}, {curator, "m- -- --"}, {fixture.add_member({right::sales}), "-- -- --"},
+            {fixture.add_member({right::students, right::sales}), "m- m- m-"},
+            {fixture.add_member({right::students, right::exports}), "mx -- --"},
+            {fixture.add_member({right::sales, right::exports}), "-- -- -x"},
+            {fixture.add_member({right::homework, right::course, right::free_access}), "-- -- --"}};
+        const auto allowed = co_await fixture.pool.snapshot([&](db::transaction& tx) {
             std::vector<std::string> out;
-            for (const auto& one : expected) {
+            for (const auto& entry : expected) {
                 auto& marks = out.emplace_back();
                 for (const auto& terms : {"attended:" + webinar, did_not_buy, "event_buyers:" + webinar}) {
                     const site::audience_filter filter{site::parse_audience_terms(terms, "audience")};
                     marks += marks.empty() ? "" : " ";
-                    marks += site::find_audience(tx, one.first, filter, audience_use::message) ? "m" : "-";
-                    marks += site::find_audience(tx, one.first, filter, audience_use::download) ? "x" : "-";
+                    marks += site::find_audience(tx, entry.first, filter, audience_use::message) ? "m" : "-";
+                    marks += site::find_audience(tx, entry.first, filter, audience_use::download) ? "x" : "-";
                 }
             }
             return out;
@@ -179,9 +180,10 @@ TEST_CASE(
             CHECK(allowed[i] == expected[i].second);
         }
         // The recipients of that message would show the curator who has bought.
-        const bool is_private = co_await w.pool.snapshot([&](db::transaction& tx) {
-            const auto count = [&](const site::visitor& who) {
-                return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), who.user_id, 10).size();
+        const bool is_private = co_await fixture.pool.snapshot([&](db::transaction& tx) {
+            const auto count = [&](const site::visitor& viewer) {
+                return list_recent_broadcasts(tx, rights_of(viewer).viewable_courses(), viewer.user_id, 10)
+                    .size();
             };
             bool is_hidden = false;
             try {
@@ -191,7 +193,7 @@ TEST_CASE(
                 is_hidden = true;
             }
             const auto choices = site::list_audience_choices(tx, rival);
-            return is_hidden && count(w.owner) == 1 && count(curator) == 0 && count(rival) == 0 &&
+            return is_hidden && count(fixture.owner) == 1 && count(curator) == 0 && count(rival) == 0 &&
                    std::ranges::none_of(
                        choices, [](const auto& c) { return c.title == "Webinar" || c.title == "Ours"; });
         });
@@ -203,40 +205,41 @@ TEST_CASE("a scheduled message goes to those who match when it is due, unless it
           "has lost a right",
     "[with-all]")
 {
-    webinar_fixture w;
-    const auto member = w.add_member({site::right::students, site::right::sales});
-    w.run_scenario([&]() -> async::task<void> {
-        w.ctx->has_mail = true;
-        const auto sent = co_await w.schedule(w.owner);
-        const auto cancelled = co_await w.schedule(w.owner);
-        const auto forbidden = co_await w.schedule(member);
-        co_await w.pool.transact([&](db::transaction& tx) {
+    webinar_fixture fixture;
+    const auto member = fixture.add_member({site::right::students, site::right::sales});
+    fixture.run_scenario([&]() -> async::task<void> {
+        fixture.ctx->has_mail = true;
+        const auto sent = co_await fixture.schedule(fixture.owner);
+        const auto cancelled = co_await fixture.schedule(fixture.owner);
+        const auto forbidden = co_await fixture.schedule(member);
+        co_await fixture.pool.transact([&](db::transaction& tx) {
             site::actor by;
-            by.who = w.owner.name();
-            authorize_and_stop(tx, w.owner, by, cancelled);
+            by.principal = fixture.owner.name();
+            authorize_and_stop(tx, fixture.owner, by, cancelled);
         });
         auto list = [](db::transaction& tx) { return list_active_broadcasts(tx); };
-        const auto early = co_await w.pool.transact(list);
+        const auto early = co_await fixture.pool.transact(list);
         CHECK(early.empty());
 
-        w.sql(R"(
+        fixture.sql(R"(
     update accounts.team_members set permissions = '{students}';
     update tickets.scans set is_admitted = true;
     insert into accounts.blocked_senders select id, 'course/5' from accounts.users where email = '2004@example.org';
     update telegram.broadcasts set send_at = now())");
-        co_await w.pool.transact(list); // and then this instance dies
-        co_await w.run_until(
+        co_await fixture.pool.transact(list); // and then this instance dies
+        co_await fixture.run_until(
             "select from telegram.broadcasts having count(*) filter (where state = 'stopped') = 2"
             " and max(queued_count) = 4");
-        CHECK(w.query_value(
+        CHECK(fixture.query_value(
                   "select string_agg(left(u.email, 4), ' ' order by u.email) from telegram.mail_queue q"
                   " join accounts.users u on u.id = q.user_id") == "2002 2003 2005");
-        const auto summaries = co_await w.pool.snapshot([&](db::transaction& tx) {
+        const auto summaries = co_await fixture.pool.snapshot([&](db::transaction& tx) {
             texts::user_locale english;
             english.language = "en";
             std::string out;
             for (const auto& id : {sent, cancelled, forbidden})
-                out += format_delivery_summary({w.catalogue, english}, find_broadcast(tx, id).value()) + "\n";
+                out += format_delivery_summary({fixture.catalogue, english}, find_broadcast(tx, id).value()) +
+                       "\n";
             return out;
         });
         CHECK(summaries == "Sending: 1 unreachable, 3 pending.\nCancelled before sending.\n"
@@ -248,23 +251,23 @@ TEST_CASE(
     "a message that waits for quiet hours to end is not sent to somebody who has unsubscribed meanwhile",
     "[with-all]")
 {
-    webinar_fixture w;
-    w.add_students(1000, 1002);
-    w.sql(R"(
+    webinar_fixture fixture;
+    fixture.add_students(1000, 1002);
+    fixture.sql(R"(
     update accounts.users set time_zone = 'UTC', quiet_from = (now() at time zone 'UTC' - interval '2 hours')::time,
       quiet_to = (now() at time zone 'UTC' + interval '2 hours')::time)");
-    w.run_scenario([&]() -> async::task<void> {
-        co_await w.pool.transact([&](db::transaction& tx) {
+    fixture.run_scenario([&]() -> async::task<void> {
+        co_await fixture.pool.transact([&](db::transaction& tx) {
             site::actor by;
-            by.who = w.owner.name();
-            send_broadcast(tx, *w.ctx, by, w.draft(tx, w.owner, "students"));
+            by.principal = fixture.owner.name();
+            send_broadcast(tx, *fixture.ctx, by, fixture.draft(tx, fixture.owner, "students"));
         });
-        co_await w.run_until("select from telegram.broadcasts where queued_count = 2");
-        w.sql(
+        co_await fixture.run_until("select from telegram.broadcasts where queued_count = 2");
+        fixture.sql(
             "insert into accounts.blocked_senders select id, 'course/5' from accounts.users where telegram_id = 1001");
-        co_await w.run_until("select from telegram.broadcasts where opted_out_count = 1");
+        co_await fixture.run_until("select from telegram.broadcasts where opted_out_count = 1");
     });
-    CHECK(w.query_value(
+    CHECK(fixture.query_value(
               "select string_agg(chat_id || ' ' || state, ', ' order by chat_id) from telegram.messages") ==
           "1000 waiting, 1001 dropped");
 }

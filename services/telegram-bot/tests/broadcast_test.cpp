@@ -16,24 +16,25 @@ using namespace std::chrono_literals;
 static double simulate_utilization(double rate, double seconds, double& max_ahead)
 {
     constexpr auto tick = 10ms;
-    const int all = static_cast<int>(rate * seconds);
+    const int total = static_cast<int>(rate * seconds);
     batch_sizer pace;
     batch_sizer::time now{}, next = now;
     std::deque<int> reported(10, 0); // what had gone out at each of the last ticks
-    double gone = 0;
+    double sent = 0;
     int put_in = 0;
     max_ahead = 0;
-    for (; gone < all; now += tick) {
+    for (; sent < total; now += tick) {
         if (now >= next) {
-            const int done = reported.front();
-            put_in += std::min(pace.next_batch_size(now, done, put_in - done), all - put_in);
-            pace.record_progress(now, done);
-            next = now + pace.next_poll_delay(now, put_in - done) + 40ms; // a step takes time, too
-            max_ahead = std::max(max_ahead, (put_in - gone) / rate);
+            const int settled_count = reported.front();
+            put_in +=
+                std::min(pace.next_batch_size(now, settled_count, put_in - settled_count), total - put_in);
+            pace.record_progress(now, settled_count);
+            next = now + pace.next_poll_delay(now, put_in - settled_count) + 40ms; // a step takes time, too
+            max_ahead = std::max(max_ahead, (put_in - sent) / rate);
         }
-        gone = std::min<double>(put_in, gone + rate * std::chrono::duration<double>(tick).count());
+        sent = std::min<double>(put_in, sent + rate * std::chrono::duration<double>(tick).count());
         reported.pop_front();
-        reported.push_back(static_cast<int>(gone));
+        reported.push_back(static_cast<int>(sent));
     }
     return seconds / std::chrono::duration<double>(now - batch_sizer::time{}).count();
 }
@@ -43,9 +44,9 @@ TEST_CASE("a broadcast keeps the sender busy and stays about two seconds ahead o
     for (const double rate : {30.0, 150.0, 600.0})
         for (const double seconds : {4.0, 60.0}) {
             double max_ahead = 0;
-            const auto busy = simulate_utilization(rate, seconds, max_ahead);
+            const auto utilization = simulate_utilization(rate, seconds, max_ahead);
             INFO(rate << " a second for " << seconds << " s: at most " << max_ahead << " s ahead");
-            CHECK(busy >= 0.95);
+            CHECK(utilization >= 0.95);
             CHECK(max_ahead <= 2.1);
         }
 }
@@ -64,10 +65,10 @@ TEST_CASE("audience names round-trip, and invalid ones are rejected")
 TEST_CASE("forged callback data yields empty arguments")
 {
     const auto id = base::new_uuid();
-    const callback_args real("staff_lesson_" + encode_short_uuid(id) + "_5_501");
-    CHECK(real.uuid_at(2) == id);
-    CHECK(real.number_at(3) == 5);
-    CHECK(real.number_at(4) == 501);
+    const callback_args args("staff_lesson_" + encode_short_uuid(id) + "_5_501");
+    CHECK(args.uuid_at(2) == id);
+    CHECK(args.number_at(3) == 5);
+    CHECK(args.number_at(4) == 501);
     const callback_args odd("staff_lesson_; DROP_-5_99999999999999999999");
     CHECK(!odd.uuid_at(2));
     CHECK(odd.number_at(3) == 0);

@@ -14,8 +14,8 @@ TEST_CASE("callback data round-trips, and tampered data is parsed safely")
     CHECK(callback_args(data).number_at(1) == 5);
     CHECK(callback_args(data).number_at(3) == 2);
     CHECK(callback_args(data).number_at(4) == 0);
-    for (const auto* broken : {"", "sec", "sec_", "sec_x", "sec_5x", "sec_-5", "sec_99999999999999999999"})
-        CHECK(callback_args(broken).number_at(1) == 0);
+    for (const auto* malformed : {"", "sec", "sec_", "sec_x", "sec_5x", "sec_-5", "sec_99999999999999999999"})
+        CHECK(callback_args(malformed).number_at(1) == 0);
     CHECK(callback_args("notify_quiet_none").string_at(2) == "none");
 
     constexpr auto longest = std::numeric_limits<std::int64_t>::max();
@@ -40,10 +40,10 @@ TEST_CASE("a long list is paginated within its bounds")
 
 TEST_CASE("a list is on one page as long as Telegram takes its buttons")
 {
-    const auto list = [](std::size_t things, const std::string& text) {
+    const auto list = [](std::size_t item_count, const std::string& text) {
         button_rows rows;
         rows.push_back({{text, button::kind::callback, "sec_247644_1855854_1"}});
-        return std::vector<button_rows>(things, rows);
+        return std::vector<button_rows>(item_count, rows);
     };
     CHECK(paginate(list(0, ""), 7).to == 0);
     CHECK(paginate(list(85, "Basics"), 1).total == 1);

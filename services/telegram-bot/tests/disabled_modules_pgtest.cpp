@@ -14,21 +14,21 @@ using namespace coursegate::telegram_bot::tests;
 namespace {
 
 // A private channel that comes with the course.
-void add_course_channel(student_fixture& s)
+void add_course_channel(student_fixture& fixture)
 {
-    s.sql(R"(
+    fixture.sql(R"(
     insert into telegram.channels (bot, chat_id, kind, title, course_id, can_invite, can_restrict, is_included_with_course)
     values ('main', -1, 'channel', 'Club', 5, true, true, true))");
 }
 
 // Sweeps the channel, and returns the Telegram ids of its members who have a right to it.
-std::string entitled_members(student_fixture& s)
+std::string entitled_members(student_fixture& fixture)
 {
-    s.sql("update telegram.channel_invite_links set sweep_due_at = '-infinity'");
-    db::session(s.settings_as("telegram-bot")).transact([](db::transaction& tx) {
+    fixture.sql("update telegram.channel_invite_links set sweep_due_at = '-infinity'");
+    db::session(fixture.settings_as("telegram-bot")).transact([](db::transaction& tx) {
         reconcile_channel_members(tx);
     });
-    return s.query_value(
+    return fixture.query_value(
         "select string_agg(telegram_id::text, ' ') from telegram.channel_members where has_access");
 }
 
@@ -37,58 +37,59 @@ std::string entitled_members(student_fixture& s)
 TEST_CASE("without modules the bot has no shop, and old buttons lead to help", "[modules]")
 {
     const slices::scoped_modules core_only({});
-    student_fixture s;
-    CHECK_THAT(render_as_text(s.run_command(show_help)), Contains("/home") && !Contains("Library") &&
-                                                             !Contains("Catalog") && !Contains("Tickets") &&
-                                                             !Contains("/paysupport"));
-    auto t = s.make_update(anna);
-    t.update.kind = update_kind::message;
-    t.update.text = "/paysupport";
-    CHECK(handler_for(*s.ctx, t) == show_help);
-    CHECK_THAT(render_as_text(s.press_button("buy_" + encode_short_uuid(base::new_uuid()) + "_250")),
+    student_fixture fixture;
+    CHECK_THAT(render_as_text(fixture.run_command(show_help)),
+        Contains("/home") && !Contains("Library") && !Contains("Catalog") && !Contains("Tickets") &&
+            !Contains("/paysupport"));
+    auto update = fixture.make_update(anna);
+    update.update.kind = update_kind::message;
+    update.update.text = "/paysupport";
+    CHECK(handler_for(*fixture.ctx, update) == show_help);
+    CHECK_THAT(render_as_text(fixture.press_button("buy_" + encode_short_uuid(base::new_uuid()) + "_250")),
         Contains("from an old menu"));
-    CHECK(s.calls.empty());
-    CHECK_THAT(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user))),
+    CHECK(fixture.calls.empty());
+    CHECK_THAT(render_as_text(fixture.run_command(handle_start, fixture.make_update(unlinked_user))),
         Contains("C++ from the start"));
-    CHECK_THAT(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user), "lesson_502")),
+    CHECK_THAT(
+        render_as_text(fixture.run_command(handle_start, fixture.make_update(unlinked_user), "lesson_502")),
         Contains("Loops"));
-    s.sql(
+    fixture.sql(
         "create or replace view access.v_free_lessons as select 5::bigint as course_id, 502::bigint as lesson_id");
-    CHECK_THAT(render_as_text(s.run_command(handle_start, s.make_update(unlinked_user))),
+    CHECK_THAT(render_as_text(fixture.run_command(handle_start, fixture.make_update(unlinked_user))),
         Contains("Watch a free lesson") && !Contains("pay twice"));
 }
 
 TEST_CASE("without modules a channel admits students, and offers help to unlinked users", "[modules]")
 {
     const slices::scoped_modules core_only({});
-    student_fixture s;
-    s.ctx->bots = {s.main};
-    add_course_channel(s);
-    s.sql(R"(
+    student_fixture fixture;
+    fixture.ctx->bots = {fixture.main};
+    add_course_channel(fixture);
+    fixture.sql(R"(
     insert into telegram.channel_members (channel_id, telegram_id, requested_at, joined_by_invite_link, due_at)
     select channel_id, unnest(array[700, 701]), now(), true, now() from telegram.channels)");
-    CHECK(entitled_members(s) == "700");
-    db::session(s.settings_as("telegram-bot")).transact([&](db::transaction& tx) {
+    CHECK(entitled_members(fixture) == "700");
+    db::session(fixture.settings_as("telegram-bot")).transact([&](db::transaction& tx) {
         for (const auto& step : claim_member_steps(tx, {"main"}, 10))
-            if (step.step == "tell_wait")
-                notify_member(tx, *s.ctx, step);
+            if (step.step == "notify_waiting")
+                notify_member(tx, *fixture.ctx, step);
     });
-    CHECK_THAT(s.query_value("select body from telegram.messages where chat_id = 701"),
+    CHECK_THAT(fixture.query_value("select body from telegram.messages where chat_id = 701"),
         Contains("https://site.example/help") && !Contains("/shop"));
 }
 
 TEST_CASE("omitting billing from MODULES neither removes a buyer nor admits a student who has not paid",
     "[modules][with-billing]")
 {
-    student_fixture s;
-    add_course_channel(s);
-    s.sql(R"(
+    student_fixture fixture;
+    add_course_channel(fixture);
+    fixture.sql(R"(
     insert into accounts.users (id, email, telegram_id, telegram_verified_at)
       values (gen_random_uuid(), 'buyer@example.org', 702, now());
     insert into telegram.channel_members (channel_id, telegram_id)
       select channel_id, unnest(array[700, 702]) from telegram.channels)");
-    REQUIRE(entitled_members(s) == "700");
-    s.sql(R"(
+    REQUIRE(entitled_members(fixture) == "700");
+    fixture.sql(R"(
     with s as (insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School') returning seller_id),
       c as (insert into billing.seller_courses (seller_id, course_id, purchase_required_since)
         select seller_id, 5, '2000-01-01' from s)
@@ -98,10 +99,10 @@ TEST_CASE("omitting billing from MODULES neither removes a buyer nor admits a st
       select product_id, seller_id, product_id, id, '', p.title, term,
         jsonb_build_array(jsonb_build_object('course_id', 5, 'item_id', channel_id)), 'XTR', 250, 250, now(), 'paid', now(), now()
       from billing.products p, telegram.channels, accounts.users where telegram_id = 702)");
-    REQUIRE(entitled_members(s) == "702");
+    REQUIRE(entitled_members(fixture) == "702");
 
     const slices::scoped_modules core_only({});
-    CHECK_THROWS_WITH(slices::remove_disabled_modules(s.owner()), Contains("billing"));
-    CHECK_THROWS_WITH(slices::rebuild_extension_views(s.owner()), Contains("billing"));
-    CHECK(entitled_members(s) == "702");
+    CHECK_THROWS_WITH(slices::remove_disabled_modules(fixture.owner()), Contains("billing"));
+    CHECK_THROWS_WITH(slices::rebuild_extension_views(fixture.owner()), Contains("billing"));
+    CHECK(entitled_members(fixture) == "702");
 }

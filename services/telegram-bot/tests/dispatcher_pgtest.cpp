@@ -7,73 +7,75 @@ using text_list = std::vector<std::string>;
 
 TEST_CASE("messages get replies in chat order, and a pressed button edits its message")
 {
-    sandbox_fixture p;
-    p.add_instance();
-    p.run_scenario([&]() -> async::task<void> {
+    sandbox_fixture fixture;
+    fixture.add_instance();
+    fixture.run_scenario([&]() -> async::task<void> {
         for (int i = 0; i < 10; ++i)
-            for (const auto who : {ann, bob})
-                p.send_text_as_user(who, "<" + std::to_string(i) + ">");
-        co_await p.wait_until(
-            [&] { return p.received_texts(ann).size() == 10 && p.received_texts(bob).size() == 10; });
+            for (const auto telegram_id : {ann, bob})
+                fixture.send_text_as_user(telegram_id, "<" + std::to_string(i) + ">");
+        co_await fixture.wait_until([&] {
+            return fixture.received_texts(ann).size() == 10 && fixture.received_texts(bob).size() == 10;
+        });
         text_list expected;
         for (int i = 0; i < 10; ++i)
             expected.push_back("<" + std::to_string(i) + ">");
-        CHECK(p.received_texts(ann) == expected);
-        CHECK(p.received_texts(bob) == expected);
+        CHECK(fixture.received_texts(ann) == expected);
+        CHECK(fixture.received_texts(bob) == expected);
 
-        const auto last = p.telegram_log()["entries"].back();
-        const auto press = p.call_sandbox_control(
+        const auto last = fixture.telegram_log()["entries"].back();
+        const auto press = fixture.call_sandbox_control(
             "POST", "telegram/press", {{"user", last["chat"]}, {"message", last["message_id"]}, {"row", 0}});
-        co_await p.wait_until(
-            [&] { return p.received_texts(last["chat"].get<std::int64_t>()).back() == "pressed again_1"; });
+        co_await fixture.wait_until([&] {
+            return fixture.received_texts(last["chat"].get<std::int64_t>()).back() == "pressed again_1";
+        });
         const auto press_path = "telegram/presses/" + press["press"].get<std::string>();
-        co_await p.wait_until(
-            [&] { return !p.call_sandbox_control("GET", press_path)["answered_at"].is_null(); });
-        CHECK(p.query_number(
+        co_await fixture.wait_until(
+            [&] { return !fixture.call_sandbox_control("GET", press_path)["answered_at"].is_null(); });
+        CHECK(fixture.query_number(
                   "select count(*) from telegram.updates where handled_at is null or body <> ''") == 0);
-        CHECK(p.query_value("select first_name from telegram.telegram_users limit 1") == "A < B");
+        CHECK(fixture.query_value("select first_name from telegram.telegram_users limit 1") == "A < B");
     });
 }
 
 TEST_CASE("an update whose instance has ended is handled by another, once")
 {
-    sandbox_fixture p;
+    sandbox_fixture fixture;
     // What a crash leaves between storing and committing.
-    p.sql(R"(
+    fixture.sql(R"(
     insert into telegram.updates (bot, update_id, chat_id, body, claimed_by, claimed_until) values
       ('main', 1, 7000000001,
         '{"update_id":1,"message":{"message_id":1,"text":"hello","from":{"id":7000000001,"first_name":"A"},"chat":{"id":7000000001,"type":"private"}}}',
         'a dead one', now() + interval '1 second'))");
-    p.send_text_as_user(ann, "and me"); // the chat exists there
-    p.add_instance();
-    p.add_instance();
-    p.run_scenario([&]() -> async::task<void> {
-        co_await p.wait_until([&] { return p.received_texts(ann).size() == 2; });
-        CHECK(p.received_texts(ann) == text_list{"hello", "and me"});
+    fixture.send_text_as_user(ann, "and me"); // the chat exists there
+    fixture.add_instance();
+    fixture.add_instance();
+    fixture.run_scenario([&]() -> async::task<void> {
+        co_await fixture.wait_until([&] { return fixture.received_texts(ann).size() == 2; });
+        CHECK(fixture.received_texts(ann) == text_list{"hello", "and me"});
     });
-    CHECK(p.received_texts(ann).size() == 2);
+    CHECK(fixture.received_texts(ann).size() == 2);
 }
 
 TEST_CASE("an instance that lost its claim changes nothing")
 {
-    sandbox_fixture p;
-    db::session session(p.settings_as("telegram-bot"));
-    update_result done;
-    done.bot = "main";
-    done.chat_id = ann;
-    done.update_id = 5;
-    new_message m;
-    m.bot = "main";
-    m.chat_id = ann;
-    m.key = "update/5/0";
-    m.content.html = "late";
-    done.messages.push_back(m);
+    sandbox_fixture fixture;
+    db::session session(fixture.settings_as("telegram-bot"));
+    update_result result;
+    result.bot = "main";
+    result.chat_id = ann;
+    result.update_id = 5;
+    new_message outgoing;
+    outgoing.bot = "main";
+    outgoing.chat_id = ann;
+    outgoing.key = "update/5/0";
+    outgoing.content.html = "late";
+    result.messages.push_back(outgoing);
     int writes = 0;
-    done.writes.emplace_back([&](db::transaction&) { ++writes; });
-    const std::vector<new_update> one{{5, ann, "{}"}};
-    session.transact([&](db::transaction& tx) { store_updates(tx, "main", one, "slow"); });
-    const auto commit = [&](const std::string& who) {
-        session.transact([&](db::transaction& tx) { commit_update_results(tx, who, {&done}); });
+    result.writes.emplace_back([&](db::transaction&) { ++writes; });
+    const std::vector<new_update> updates{{5, ann, "{}"}};
+    session.transact([&](db::transaction& tx) { store_updates(tx, "main", updates, "slow"); });
+    const auto commit = [&](const std::string& claim_owner) {
+        session.transact([&](db::transaction& tx) { commit_update_results(tx, claim_owner, {&result}); });
     };
     commit("quick");
     CHECK(writes == 0);
@@ -81,42 +83,43 @@ TEST_CASE("an instance that lost its claim changes nothing")
     CHECK(writes == 1);
     commit("slow"); // as after a commit with an unknown outcome
     CHECK(writes == 1);
-    CHECK(p.query_number("select count(*) from telegram.messages") == 1);
+    CHECK(fixture.query_number("select count(*) from telegram.messages") == 1);
 }
 
 TEST_CASE("a failing handler is retried, then the user is notified and the chat continues")
 {
-    sandbox_fixture p;
-    p.add_instance();
-    p.run_scenario([&]() -> async::task<void> {
-        p.send_text_as_user(ann, "/fail link_0123456789abcdef");
-        p.send_text_as_user(ann, "next");
-        co_await p.wait_until([&] { return p.received_texts(ann).size() == 2; });
-        const auto received = p.received_texts(ann);
+    sandbox_fixture fixture;
+    fixture.add_instance();
+    fixture.run_scenario([&]() -> async::task<void> {
+        fixture.send_text_as_user(ann, "/fail link_0123456789abcdef");
+        fixture.send_text_as_user(ann, "next");
+        co_await fixture.wait_until([&] { return fixture.received_texts(ann).size() == 2; });
+        const auto received = fixture.received_texts(ann);
         CHECK(received[0].find("on our end") != std::string::npos);
         CHECK(received[1] == "next");
-        CHECK(p.query_value("select failure from telegram.updates where failure is not null") == "a bug");
-        const auto kept = p.query_value("select body from telegram.updates where failure is not null");
+        CHECK(
+            fixture.query_value("select failure from telegram.updates where failure is not null") == "a bug");
+        const auto kept = fixture.query_value("select body from telegram.updates where failure is not null");
         CHECK(kept.find("/fail link_") != std::string::npos);
         CHECK(kept.find("0123456789abcdef") == std::string::npos); // an invitation would still be good
-        CHECK(p.query_number("select max(attempt_count) from telegram.updates") == 4);
+        CHECK(fixture.query_number("select max(attempt_count) from telegram.updates") == 4);
     });
 }
 
 TEST_CASE("an unavailable dependency is waited for, and the user is notified once")
 {
-    sandbox_fixture p;
-    instance_options w;
-    w.dependency_timeout =
+    sandbox_fixture fixture;
+    instance_options options;
+    options.dependency_timeout =
         1h; // a busy machine makes fewer tries in a second, so the test says when it is over
-    p.add_instance(w);
-    p.run_scenario([&]() -> async::task<void> {
-        p.send_text_as_user(ann, "/miss");
-        co_await p.wait_until(
-            [&] { return p.query_number("select max(attempt_count) from telegram.updates") > 5; });
-        p.sql("update telegram.updates set received_at = received_at - interval '1 hour'");
-        co_await p.wait_until([&] { return p.received_texts(ann).size() == 2; });
-        const auto received = p.received_texts(ann);
+    fixture.add_instance(options);
+    fixture.run_scenario([&]() -> async::task<void> {
+        fixture.send_text_as_user(ann, "/miss");
+        co_await fixture.wait_until(
+            [&] { return fixture.query_number("select max(attempt_count) from telegram.updates") > 5; });
+        fixture.sql("update telegram.updates set received_at = received_at - interval '1 hour'");
+        co_await fixture.wait_until([&] { return fixture.received_texts(ann).size() == 2; });
+        const auto received = fixture.received_texts(ann);
         CHECK(received[0].find("longer than usual") != std::string::npos);
         CHECK(received[1].find("on our end") != std::string::npos);
     });
@@ -124,19 +127,19 @@ TEST_CASE("an unavailable dependency is waited for, and the user is notified onc
 
 TEST_CASE("another instance takes polling over when the first one has ended")
 {
-    sandbox_fixture p;
-    p.sql("insert into telegram.leases (name, holder, term, held_until) values"
-          " ('poll/main', 'a dead one', 7, now() + interval '2 seconds')");
-    p.send_text_as_user(ann, "anybody?");
-    instance_options w;
-    w.lease = 20s; // never expires while it is held
-    p.add_instance(w);
-    p.add_instance(w);
-    p.run_scenario([&]() -> async::task<void> {
-        co_await p.wait_until([&] { return p.received_texts(ann).size() == 1; }, 40s);
-        CHECK(p.query_number("select term from telegram.leases where name = 'poll/main'") == 8);
+    sandbox_fixture fixture;
+    fixture.sql("insert into telegram.leases (name, holder, term, held_until) values"
+                " ('poll/main', 'a dead one', 7, now() + interval '2 seconds')");
+    fixture.send_text_as_user(ann, "anybody?");
+    instance_options options;
+    options.lease = 20s; // never expires while it is held
+    fixture.add_instance(options);
+    fixture.add_instance(options);
+    fixture.run_scenario([&]() -> async::task<void> {
+        co_await fixture.wait_until([&] { return fixture.received_texts(ann).size() == 1; }, 40s);
+        CHECK(fixture.query_number("select term from telegram.leases where name = 'poll/main'") == 8);
     });
     // A clean stop releases it at once.
-    CHECK(
-        p.query_number("select count(*) from telegram.leases where name = 'poll/main' and holder = ''") == 1);
+    CHECK(fixture.query_number(
+              "select count(*) from telegram.leases where name = 'poll/main' and holder = ''") == 1);
 }

@@ -51,7 +51,9 @@ TEST_CASE("hostile names and files of stickers are rejected", "[gifts]")
              "файл"s, std::string(201, 'a')})
         CHECK_FALSE(is_plain_file_path(path));
 
-    const auto with = [](const std::string& more) { return R"({"tgs":1,"layers":[],)" + more + "}"; };
+    const auto with = [](const std::string& extra_fields) {
+        return R"({"tgs":1,"layers":[],)" + extra_fields + "}";
+    };
     const auto of_size = [&](std::size_t n) { return with(R"("nm":")" + std::string(n - 29, 'a') + '"'); };
     const auto good = http::gzip(with(R"("assets":[{"id":"a","layers":[]}])"));
     CHECK(validate_animation(good).value().content_type == "application/json");

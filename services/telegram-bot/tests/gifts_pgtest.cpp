@@ -18,13 +18,13 @@ namespace {
 struct gift_fixture : sandbox_fixture
 {
     gift_fixture()
-        : first(add_instance({.polls = false, .handles = false})),
-          second(add_instance({.polls = false, .handles = false}))
+        : first(add_instance({.polls = false, .handles_updates = false})),
+          second(add_instance({.polls = false, .handles_updates = false}))
     {
         sql("insert into accounts.users (id, email, telegram_id, telegram_verified_at)"
             " select gen_random_uuid(), n || '@example.org', 7000000000 + n, now() from generate_series(1, 3) n");
-        for (const auto who : {ann, bob})
-            send_text_as_user(who, "/start");
+        for (const auto telegram_id : {ann, bob})
+            send_text_as_user(telegram_id, "/start");
         call_sandbox_control("PUT", "telegram/balance", {{"stars", 1000}});
         add_to_catalog("7", {{"stars", 15}});
         testkit::run(loop, [this] { return first.pool.start(); });
@@ -46,38 +46,38 @@ struct gift_fixture : sandbox_fixture
             {{"target", "telegram"}, {"kind", kind}, {"path", "/" + method}, {"count", 1}, {"millis", 1000},
                 {"retry_after", 3600}}); // run_timers() ends the pause
     }
-    events::gift_requested make_gift_request(std::int64_t who, const std::string& gift = "7")
+    events::gift_requested make_gift_request(std::int64_t telegram_id, const std::string& gift = "7")
     {
         const auto user =
-            query_value("select id from accounts.users where telegram_id = " + std::to_string(who));
+            query_value("select id from accounts.users where telegram_id = " + std::to_string(telegram_id));
         return {
             base::new_uuid(), "main", base::parse_uuid(user).value(), std::nullopt, gift, 15, "Well done"};
     }
     // Both instances receive the event at once. Returns the call's state and reason.
-    std::string send_gift(const events::gift_requested& e)
+    std::string send_gift(const events::gift_requested& event)
     {
         using namespace boost::asio::experimental::awaitable_operators;
         const gift_context a{first.ctx, first.telegram, ceiling}, b{second.ctx, second.telegram, ceiling};
         const on_gift_requested on_a{a}, on_b{b};
         events::message_context context;
-        testkit::run(loop, [&] { return on_a(e, context) && on_b(e, context); });
-        return gift_call_state(e);
+        testkit::run(loop, [&] { return on_a(event, context) && on_b(event, context); });
+        return gift_call_state(event);
     }
     // For a gift that is paid although its response is lost: a slower second instance might find the payment in the
     // list.
-    std::string send_from_one_instance(const events::gift_requested& e)
+    std::string send_from_one_instance(const events::gift_requested& event)
     {
         const gift_context ctx{first.ctx, first.telegram, ceiling};
         const on_gift_requested on_wanted{ctx};
         events::message_context context;
-        testkit::run(loop, [&] { return on_wanted(e, context); });
-        return gift_call_state(e);
+        testkit::run(loop, [&] { return on_wanted(event, context); });
+        return gift_call_state(event);
     }
-    std::string gift_call_state(const events::gift_requested& e)
+    std::string gift_call_state(const events::gift_requested& event)
     {
         return query_value(
             "select trim(state || ' ' || reason) from telegram.v_gift_calls where purchase_id = '" +
-            base::to_string(e.purchase_id) + "'");
+            base::to_string(event.purchase_id) + "'");
     }
     void run_timers(const std::string& later = "0")
     {
@@ -105,146 +105,153 @@ struct gift_fixture : sandbox_fixture
 TEST_CASE("a gift is paid for once, and an unknown outcome is settled by the list of transactions",
     "[gifts][with-rewards]")
 {
-    gift_fixture s;
-    const auto plain = s.make_gift_request(ann), lost = s.make_gift_request(ann),
-               behind = s.make_gift_request(ann), late = s.make_gift_request(bob);
-    CHECK(s.send_gift(plain) == "done");
-    CHECK(s.send_gift(plain) == "done");
-    CHECK(s.count_events("gift_status_changed") == 1);
+    gift_fixture fixture;
+    const auto plain = fixture.make_gift_request(ann), lost = fixture.make_gift_request(ann),
+               behind = fixture.make_gift_request(ann), late = fixture.make_gift_request(bob);
+    CHECK(fixture.send_gift(plain) == "done");
+    CHECK(fixture.send_gift(plain) == "done");
+    CHECK(fixture.count_events("gift_status_changed") == 1);
 
     // The transaction of the first gift must not settle the second.
-    s.fail_once("drop");
-    CHECK(s.send_gift(lost) == "unknown unknown");
-    CHECK(s.send_gift(lost) == "unknown unknown");
-    CHECK(s.send_gift(behind) == "waiting");
-    s.fail_once("drop_late");
-    CHECK(s.send_from_one_instance(late) == "unknown unknown");
-    CHECK(testkit::eventually(10s, [&] { return s.run_timers(), s.gift_call_state(late) == "done"; }));
-    s.run_timers("14 min");
-    s.fail_once("status_500", "getStarTransactions");
-    s.run_timers("7 min");
-    CHECK(s.gift_call_state(lost) == "unknown unknown");
-    CHECK(s.query_value("select n from telegram.v_problems where kind = 'gifts_unknown'") == "1");
+    fixture.fail_once("drop");
+    CHECK(fixture.send_gift(lost) == "unknown unknown");
+    CHECK(fixture.send_gift(lost) == "unknown unknown");
+    CHECK(fixture.send_gift(behind) == "waiting");
+    fixture.fail_once("drop_late");
+    CHECK(fixture.send_from_one_instance(late) == "unknown unknown");
+    CHECK(testkit::eventually(
+        10s, [&] { return fixture.run_timers(), fixture.gift_call_state(late) == "done"; }));
+    fixture.run_timers("14 min");
+    fixture.fail_once("status_500", "getStarTransactions");
+    fixture.run_timers("7 min");
+    CHECK(fixture.gift_call_state(lost) == "unknown unknown");
+    CHECK(fixture.query_value("select n from telegram.v_problems where kind = 'gifts_unknown'") == "1");
     // The list that this token reads says nothing about the calls of another bot under the same name.
-    s.sql(
+    fixture.sql(
         "update telegram.bots set bot_id = 9; update telegram.gift_calls set bot_id = 9 where state = 'unknown'");
-    s.run_timers();
-    CHECK(s.gift_call_state(lost) == "unknown unknown");
-    s.sql(
+    fixture.run_timers();
+    CHECK(fixture.gift_call_state(lost) == "unknown unknown");
+    fixture.sql(
         "update telegram.bots set bot_id = 8090000001; update telegram.gift_calls set bot_id = 8090000001 where bot_id = 9");
-    s.run_timers();
-    CHECK(s.gift_call_state(lost) == "not_completed unknown");
-    CHECK(s.gift_call_state(behind) == "done");
+    fixture.run_timers();
+    CHECK(fixture.gift_call_state(lost) == "not_completed unknown");
+    CHECK(fixture.gift_call_state(behind) == "done");
 
-    const auto dearer = s.make_gift_request(bob), hasty = s.make_gift_request(bob),
-               died = s.make_gift_request(ann);
-    s.add_to_catalog("7", {{"stars_at_purchase", 20}});
-    s.fail_once("drop_after");
-    CHECK(s.send_from_one_instance(dearer) == "unknown unknown");
-    s.add_to_catalog("7", {{"stars", 15}});
-    s.run_timers();
-    CHECK(s.gift_call_state(dearer) == "done");
-    s.fail_once("status_429");
-    CHECK(s.send_gift(hasty) == "waiting");
-    CHECK(s.send_gift(died) == "waiting");
-    s.sql(
+    const auto dearer = fixture.make_gift_request(bob), hasty = fixture.make_gift_request(bob),
+               died = fixture.make_gift_request(ann);
+    fixture.add_to_catalog("7", {{"stars_at_purchase", 20}});
+    fixture.fail_once("drop_after");
+    CHECK(fixture.send_from_one_instance(dearer) == "unknown unknown");
+    fixture.add_to_catalog("7", {{"stars", 15}});
+    fixture.run_timers();
+    CHECK(fixture.gift_call_state(dearer) == "done");
+    fixture.fail_once("status_429");
+    CHECK(fixture.send_gift(hasty) == "waiting");
+    CHECK(fixture.send_gift(died) == "waiting");
+    fixture.sql(
         "update telegram.gift_calls set state = 'requested', requested_at = now(), bot_id = 8090000001, chat_id = 7000000001"
         " where purchase_id = '" +
         base::to_string(died.purchase_id) + "'");
-    s.run_timers();
-    CHECK(s.gift_call_state(hasty) == "waiting"); // one call at a time
-    s.run_timers("16 s");
-    CHECK(s.gift_call_state(died) == "unknown unknown");
-    CHECK(s.gift_call_state(hasty) == "done");
-    s.run_timers();
-    CHECK(s.stars_spent() == 80);
-    CHECK(s.query_value("select sum(stars) || ' ' || count(distinct transaction_id) from telegram.gift_calls"
-                        " where state = 'done'") == "80 5");
+    fixture.run_timers();
+    CHECK(fixture.gift_call_state(hasty) == "waiting"); // one call at a time
+    fixture.run_timers("16 s");
+    CHECK(fixture.gift_call_state(died) == "unknown unknown");
+    CHECK(fixture.gift_call_state(hasty) == "done");
+    fixture.run_timers();
+    CHECK(fixture.stars_spent() == 80);
+    CHECK(fixture.query_value(
+              "select sum(stars) || ' ' || count(distinct transaction_id) from telegram.gift_calls"
+              " where state = 'done'") == "80 5");
 
     // Billing's reader passes over gifts.
-    s.sql("update telegram.bots set star_transactions_offset = 0");
-    testkit::run(s.loop, [&] { return reconcile_star_payments(s.first.ctx, s.first.telegram); });
-    CHECK(s.query_number("select star_transactions_offset from telegram.bots") == 5);
-    CHECK(s.count_events("stars_paid") + s.count_events("stars_request_completed") == 0);
+    fixture.sql("update telegram.bots set star_transactions_offset = 0");
+    testkit::run(
+        fixture.loop, [&] { return reconcile_star_payments(fixture.first.ctx, fixture.first.telegram); });
+    CHECK(fixture.query_number("select star_transactions_offset from telegram.bots") == 5);
+    CHECK(fixture.count_events("stars_paid") + fixture.count_events("stars_request_completed") == 0);
 
-    CHECK(s.query_number("select count(*) from telegram.v_personal_data") == 7);
-    s.sql("delete from accounts.users where telegram_id = 7000000002;"
-          "insert into telegram.unmatched_gifts values (1, 'stx', 7000000002, '1', 15);"
-          "insert into accounts.unlinked_chats (telegram_id, left_at) values (7000000002, now())");
-    db::session(s.settings_as("telegram-bot")).transact([](db::transaction& tx) { erase_deleted_users(tx); });
-    CHECK(s.query_number("select count(*) from telegram.v_personal_data") == 4);
-    CHECK(s.query_number("select count(*) from telegram.unmatched_gifts where chat_id = 7000000002") == 0);
-    CHECK(s.query_number(
+    CHECK(fixture.query_number("select count(*) from telegram.v_personal_data") == 7);
+    fixture.sql("delete from accounts.users where telegram_id = 7000000002;"
+                "insert into telegram.unmatched_gifts values (1, 'stx', 7000000002, '1', 15);"
+                "insert into accounts.unlinked_chats (telegram_id, left_at) values (7000000002, now())");
+    db::session(fixture.settings_as("telegram-bot")).transact([](db::transaction& tx) {
+        erase_deleted_users(tx);
+    });
+    CHECK(fixture.query_number("select count(*) from telegram.v_personal_data") == 4);
+    CHECK(fixture.query_number("select count(*) from telegram.unmatched_gifts where chat_id = 7000000002") ==
+          0);
+    CHECK(fixture.query_number(
               "select count(*) from telegram.gift_calls where chat_id = 7000000002 or message <> ''") == 0);
 }
 
 TEST_CASE("lists, stickers and the reasons why a gift is rejected", "[gifts][with-rewards]")
 {
-    gift_fixture s;
-    s.add_to_catalog(
+    gift_fixture fixture;
+    fixture.add_to_catalog(
         "8", {{"total", 1}, {"animation", base::to_base64(http::gzip(std::string(50'000'000, ' ')))}});
-    s.add_to_catalog("9", {{"animation_path", "../bot" + std::string(sandbox_token) + "/logOut"}});
-    s.refresh_catalogs();
-    s.refresh_catalogs();
-    CHECK(s.count_events("gift_list_changed") == 1);
-    CHECK(s.query_value("select gifts->7 from telegram.v_gift_lists") ==
+    fixture.add_to_catalog("9", {{"animation_path", "../bot" + std::string(sandbox_token) + "/logOut"}});
+    fixture.refresh_catalogs();
+    fixture.refresh_catalogs();
+    CHECK(fixture.count_events("gift_list_changed") == 1);
+    CHECK(fixture.query_value("select gifts->7 from telegram.v_gift_lists") ==
           R"({"emoji": "🎁", "stars": 15, "total": 1, "gift_id": "8", "remaining": 1})");
-    CHECK(s.query_value("select string_agg(gift_id || kind, ' ' order by gift_id) from telegram.gift_stickers"
-                        " where content is null") == "8animation 9animation");
+    CHECK(fixture.query_value(
+              "select string_agg(gift_id || kind, ' ' order by gift_id) from telegram.gift_stickers"
+              " where content is null") == "8animation 9animation");
     CHECK(
-        s.query_number(
+        fixture.query_number(
             "select count(*) from telegram.v_gift_stickers where sha256 = encode(sha256(content), 'hex')") ==
         16);
     // One instance buys the last unit. The other is late and finds the gift gone, but does not read the balance again:
     // a reading during the call would count the gift twice.
-    s.fail_once("latency", "getAvailableGifts");
-    CHECK(s.send_gift(s.make_gift_request(ann, "8")) == "done");
-    CHECK(s.query_number("select balance from telegram.gift_lists") == 1000);
-    CHECK(s.query_number("select balance from telegram.v_gift_lists") == 985);
-    const auto changes = s.count_events("gift_list_changed");
-    s.fail_once("empty_body", "getAvailableGifts");
-    s.fail_once("status_500", "getMyStarBalance");
-    s.refresh_catalogs();
-    CHECK(s.query_number(
+    fixture.fail_once("latency", "getAvailableGifts");
+    CHECK(fixture.send_gift(fixture.make_gift_request(ann, "8")) == "done");
+    CHECK(fixture.query_number("select balance from telegram.gift_lists") == 1000);
+    CHECK(fixture.query_number("select balance from telegram.v_gift_lists") == 985);
+    const auto changes = fixture.count_events("gift_list_changed");
+    fixture.fail_once("empty_body", "getAvailableGifts");
+    fixture.fail_once("status_500", "getMyStarBalance");
+    fixture.refresh_catalogs();
+    CHECK(fixture.query_number(
               "select count(*) from telegram.v_gift_lists where gifts is null and balance is null") == 1);
-    CHECK(s.count_events("gift_list_changed") == changes + 1);
+    CHECK(fixture.count_events("gift_list_changed") == changes + 1);
 
-    CHECK(s.send_gift(s.make_gift_request(ann, "8")) == "refused gone");
-    s.add_to_catalog("9", {{"stars", 16}});
-    CHECK(s.send_gift(s.make_gift_request(ann, "9")) == "refused price_changed");
-    CHECK(s.query_value("select gifts->7->>'stars' from telegram.v_gift_lists") == "16");
-    CHECK(s.send_gift(s.make_gift_request(joe)) == "refused no_chat_with_bot");
-    s.call_sandbox_control("POST", "telegram/users", {{"user", bob}, {"gifts", "declined"}});
-    CHECK(s.send_gift(s.make_gift_request(bob)) == "refused receiver_declines");
-    s.call_sandbox_control("POST", "telegram/users", {{"user", bob}, {"gifts", "unavailable"}});
-    CHECK(s.send_gift(s.make_gift_request(bob)) == "refused not_in_their_country");
-    s.call_sandbox_control("POST", "telegram/channels", {{"username", "ours"}});
-    s.call_sandbox_control("POST", "telegram/channels", {{"username", "theirs"}, {"has_bot", false}});
+    CHECK(fixture.send_gift(fixture.make_gift_request(ann, "8")) == "refused gone");
+    fixture.add_to_catalog("9", {{"stars", 16}});
+    CHECK(fixture.send_gift(fixture.make_gift_request(ann, "9")) == "refused price_changed");
+    CHECK(fixture.query_value("select gifts->7->>'stars' from telegram.v_gift_lists") == "16");
+    CHECK(fixture.send_gift(fixture.make_gift_request(joe)) == "refused no_chat_with_bot");
+    fixture.call_sandbox_control("POST", "telegram/users", {{"user", bob}, {"gifts", "declined"}});
+    CHECK(fixture.send_gift(fixture.make_gift_request(bob)) == "refused receiver_declines");
+    fixture.call_sandbox_control("POST", "telegram/users", {{"user", bob}, {"gifts", "unavailable"}});
+    CHECK(fixture.send_gift(fixture.make_gift_request(bob)) == "refused not_in_their_country");
+    fixture.call_sandbox_control("POST", "telegram/channels", {{"username", "ours"}});
+    fixture.call_sandbox_control("POST", "telegram/channels", {{"username", "theirs"}, {"has_bot", false}});
     for (const std::string channel : {"@theirs", "@nobody", "7000000001", "@Ours"}) {
-        auto e = s.make_gift_request(ann);
+        auto e = fixture.make_gift_request(ann);
         e.channel = channel;
-        CHECK(s.send_gift(e) == (channel == "@Ours" ? "done" : "refused not_in_channel"));
+        CHECK(fixture.send_gift(e) == (channel == "@Ours" ? "done" : "refused not_in_channel"));
     }
-    s.call_sandbox_control("PUT", "telegram/balance", {{"stars", 14}});
-    CHECK(s.send_gift(s.make_gift_request(ann)) == "refused not_enough_stars");
-    s.ceiling = 44;
-    CHECK(s.send_gift(s.make_gift_request(ann)) == "refused over_limit");
-    auto orphan = s.make_gift_request(ann);
+    fixture.call_sandbox_control("PUT", "telegram/balance", {{"stars", 14}});
+    CHECK(fixture.send_gift(fixture.make_gift_request(ann)) == "refused not_enough_stars");
+    fixture.ceiling = 44;
+    CHECK(fixture.send_gift(fixture.make_gift_request(ann)) == "refused over_limit");
+    auto orphan = fixture.make_gift_request(ann);
     orphan.bot = "gone";
-    CHECK(s.send_gift(orphan) == "waiting");
-    s.sql("update telegram.gift_calls set queued_at = now() - interval '25 hours'");
-    s.run_timers();
-    CHECK(s.gift_call_state(orphan) == "not_completed not_sent");
-    CHECK(s.stars_spent() == 30);
-    CHECK(s.query_number("select count(transaction_id) from telegram.gift_calls") == 2);
+    CHECK(fixture.send_gift(orphan) == "waiting");
+    fixture.sql("update telegram.gift_calls set queued_at = now() - interval '25 hours'");
+    fixture.run_timers();
+    CHECK(fixture.gift_call_state(orphan) == "not_completed not_sent");
+    CHECK(fixture.stars_spent() == 30);
+    CHECK(fixture.query_number("select count(transaction_id) from telegram.gift_calls") == 2);
 
     // A restored backup has lost a call. The request comes again under a new id, and nothing is paid again.
-    s.ceiling = 500;
-    s.call_sandbox_control("PUT", "telegram/balance", {{"stars", 1000}});
-    CHECK(s.send_gift(s.make_gift_request(ann)) == "done");
-    s.sql("delete from telegram.gift_calls; update telegram.gift_cursors set transactions_offset = 2");
-    CHECK(s.send_gift(s.make_gift_request(ann)) == "done");
-    CHECK(s.stars_spent() == 45);
-    CHECK(s.send_gift(s.make_gift_request(ann)) == "done");
-    CHECK(s.stars_spent() == 60);
+    fixture.ceiling = 500;
+    fixture.call_sandbox_control("PUT", "telegram/balance", {{"stars", 1000}});
+    CHECK(fixture.send_gift(fixture.make_gift_request(ann)) == "done");
+    fixture.sql("delete from telegram.gift_calls; update telegram.gift_cursors set transactions_offset = 2");
+    CHECK(fixture.send_gift(fixture.make_gift_request(ann)) == "done");
+    CHECK(fixture.stars_spent() == 45);
+    CHECK(fixture.send_gift(fixture.make_gift_request(ann)) == "done");
+    CHECK(fixture.stars_spent() == 60);
 }

@@ -20,7 +20,7 @@ struct single_member_channel : testkit::database
             "insert into telegram.channel_members (channel_id, telegram_id, status, is_managed)"
             " select channel_id, 7, 'inside', true from telegram.channels");
         about_member.chat_id = -1;
-        about_member.from.id = about_member.member.who.id = 7;
+        about_member.from.id = about_member.member.user.id = 7;
     }
 
     void receive_member_update(bool is_inside, bool is_own)

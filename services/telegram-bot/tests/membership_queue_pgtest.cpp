@@ -66,8 +66,8 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
                     "insert into telegram.channel_members (channel_id, telegram_id, status, user_id)"
                     " select channel_id, 8, 'banned', id from telegram.channels, accounts.users",
                 claim, "", "(unmanaged)"},
-            {"a join request without a right", asks, claim, "(tell_wait)", "(unmanaged)"},
-            {"a stale right", asks + update_member_sql("has_access = true"), claim, "(tell_wait)",
+            {"a join request without a right", asks, claim, "(notify_waiting)", "(unmanaged)"},
+            {"a stale right", asks + update_member_sql("has_access = true"), claim, "(notify_waiting)",
                 "(unmanaged)"},
             {"one notification for a request", asks + claim, claim, "", "(unmanaged)"},
             {"a request by the author's own link", asks + update_member_sql("joined_by_invite_link = false"),
@@ -100,7 +100,7 @@ TEST_CASE("claim_member_steps chooses a member's next step and stores the intent
             {"the bot lifts its ban", update_member_sql("status = 'ejected', is_being_removed = true"), claim,
                 "(unbanChatMember)", "(managed+doubted+leaving)"},
             {"the notification comes last", update_member_sql("status = 'left', is_being_removed = true"),
-                claim, "(tell_loss)", "(managed)"},
+                claim, "(notify_removed)", "(managed)"},
             {"an erased account is forgotten",
                 update_member_sql("access_loss_cause = 'erased', is_managed = false"), claim, "", ""},
         });

@@ -19,17 +19,17 @@ TEST_CASE("user text is displayed as written")
 TEST_CASE("user text produces no tappable link, mention or command, and looks unchanged")
 {
     // "|" stands for the joiner that nobody sees.
-    const auto seen = [](std::string_view text) {
+    const auto visible_text = [](std::string_view text) {
         auto out = prevent_autolinks(text);
-        for (auto at = out.find("\u2060"); at != out.npos; at = out.find("\u2060"))
-            out.replace(at, 3, "|");
+        for (auto position = out.find("\u2060"); position != out.npos; position = out.find("\u2060"))
+            out.replace(position, 3, "|");
         return out;
     };
-    CHECK(seen("Blocked: https://evil.example/0") == "Blocked: https:/|/|evil|.example/0");
-    CHECK(seen("кино.рф or a.b.com") == "кино|.рф or a|.b|.com");
-    CHECK(seen("tg://resolve?domain=evil") == "tg:/|/|resolve?domain=evil");
-    CHECK(seen("@evil, /start, «/start» 1.2.3.4/x") == "@|evil, /|start, «/|start» 1.2|.3|.4/x");
-    CHECK(seen("evil.\u200E\rcom") == "evil|.\u200E\rcom"); // Telegram leaves these out
+    CHECK(visible_text("Blocked: https://evil.example/0") == "Blocked: https:/|/|evil|.example/0");
+    CHECK(visible_text("кино.рф or a.b.com") == "кино|.рф or a|.b|.com");
+    CHECK(visible_text("tg://resolve?domain=evil") == "tg:/|/|resolve?domain=evil");
+    CHECK(visible_text("@evil, /start, «/start» 1.2.3.4/x") == "@|evil, /|start, «/|start» 1.2|.3|.4/x");
+    CHECK(visible_text("evil.\u200E\rcom") == "evil|.\u200E\rcom"); // Telegram leaves these out
     for (const auto* plain :
         {"1.5 h, 12.50 €, 1/2, and/or. The end.", "anna @ home / work", "anna.bell@example.org"})
         CHECK(prevent_autolinks(plain) == plain);
@@ -57,18 +57,18 @@ TEST_CASE("a message that is too long is truncated by visible length, with its t
 
 TEST_CASE("the rate limiter returns the remaining capacity, and a little more for replies")
 {
-    rate_limits l;
-    const auto bot = bot_send_rate(l);
+    rate_limits limits;
+    const auto bot = bot_send_rate(limits);
     CHECK(bot.interval == 34ms);
     CHECK(available_capacity(bot, 0ms, claim_lookahead, 100) == 3);
     CHECK(available_capacity(bot, 101ms, claim_lookahead, 100) == 0);
     CHECK(available_capacity(bot, 101ms, claim_lookahead + reply_lookahead, 100) == 6);
-    CHECK(chat_send_rate(l).burst_window() == 2s);
-    const auto group = group_send_rate(l);
+    CHECK(chat_send_rate(limits).burst_window() == 2s);
+    const auto group = group_send_rate(limits);
     CHECK(group.burst + 60s / group.interval <= 20);
-    l = {0, 0, 0};
-    CHECK(available_capacity(bot_send_rate(l), 5s, claim_lookahead, 100) == 100);
-    CHECK(group_send_rate(l).interval == 0ms);
+    limits = {0, 0, 0};
+    CHECK(available_capacity(bot_send_rate(limits), 5s, claim_lookahead, 100) == 100);
+    CHECK(group_send_rate(limits).interval == 0ms);
 }
 
 TEST_CASE("a deceptive link in a support reply is not tappable")

@@ -68,30 +68,30 @@ public:
     {
         unlock_lesson_for(anna, lesson, priority, subscription);
     }
-    void unlock_lesson_for(const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh",
-        const std::string& subscription = "GROUP")
+    void unlock_lesson_for(const base::uuid& user_id, std::int64_t lesson,
+        const std::string& priority = "fresh", const std::string& subscription = "GROUP")
     {
-        add_grant(who, lesson, priority, subscription);
-        deliver_grant_event(who, lesson, priority);
+        add_grant(user_id, lesson, priority, subscription);
+        deliver_grant_event(user_id, lesson, priority);
     }
-    void add_grant(const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh",
+    void add_grant(const base::uuid& user_id, std::int64_t lesson, const std::string& priority = "fresh",
         const std::string& subscription = "GROUP")
     {
         sql(R"(
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
         state, cause, priority, confirmed_at) values (gen_random_uuid(), ')" +
-            base::to_string(who) + "', 5, " + std::to_string(lesson) + ", '" + subscription +
+            base::to_string(user_id) + "', 5, " + std::to_string(lesson) + ", '" + subscription +
             "', 'x', 'confirmed', 'on_pass', '" + priority + "', now())");
         sql("insert into access.unlocks (user_id, course_id, lesson_id, basis, unlocked_at, is_sent) values ('" +
-            base::to_string(who) + "', 5, " + std::to_string(lesson) + ", 'passed', now(), true)");
+            base::to_string(user_id) + "', 5, " + std::to_string(lesson) + ", 'passed', now(), true)");
     }
 
     void deliver_grant_event(
-        const base::uuid& who, std::int64_t lesson, const std::string& priority = "fresh")
+        const base::uuid& user_id, std::int64_t lesson, const std::string& priority = "fresh")
     {
         events::grant_issued event;
         event.grant_id = base::new_uuid();
-        event.user_id = who;
+        event.user_id = user_id;
         event.course_id = 5;
         event.lesson_id = lesson;
         event.subscription_code = "GROUP";
@@ -125,9 +125,9 @@ public:
     {
         run_on_loop([&]() -> async::task<void> {
             std::optional<base::uuid> user_id;
-            bool more = true;
-            while (more) {
-                more = (co_await pool.transact([&](db::transaction& tx) {
+            bool has_more = true;
+            while (has_more) {
+                has_more = (co_await pool.transact([&](db::transaction& tx) {
                     return notify_next_student(tx, ctx, has_mail, user_id);
                 })).has_value();
             }
@@ -139,17 +139,17 @@ public:
         sql("update telegram.messages set state = '" + state +
             "', done_at = now() where state = 'waiting' and priority = 1");
         run_on_loop([&]() -> async::task<void> {
-            const auto done =
+            const auto results =
                 co_await pool.transact([](db::transaction& tx) { return collect_delivery_results(tx); });
-            CHECK(done.count > 0);
+            CHECK(results.count > 0);
         });
     }
 
-    void send_next_email(const mail_server& to)
+    void send_next_email(const mail_server& server)
     {
         run_on_loop([&]() -> async::task<void> {
             mail::settings settings;
-            settings.url = base::secret(to.url());
+            settings.url = base::secret(server.url());
             settings.from = "site@example.org";
             settings.site_url = ctx.site;
             mail::queue emails(loop.get_executor(), pool, settings, email_queue_hooks(ctx));

@@ -32,15 +32,15 @@ std::string describe_plan(const std::vector<lesson_unlock>& waiting, base::durat
 {
     const auto notified_at =
         notified_since_noon ? std::optional<base::time_point>(noon + *notified_since_noon) : std::nullopt;
-    const auto d = plan_notifications(waiting, notified_at, noon + since_noon);
+    const auto plan = plan_notifications(waiting, notified_at, noon + since_noon);
     std::string out;
-    for (const auto& o : d.to_notify)
+    for (const auto& o : plan.to_notify)
         out += std::to_string(o.lesson_id) + " ";
-    for (const auto& drop : d.drops)
+    for (const auto& drop : plan.drops)
         out += "not " + std::to_string(drop.unlock.lesson_id) + " ";
-    if (d.next_check)
+    if (plan.next_check)
         out += "later " +
-               std::to_string(std::chrono::ceil<std::chrono::seconds>(*d.next_check - noon).count()) + " ";
+               std::to_string(std::chrono::ceil<std::chrono::seconds>(*plan.next_check - noon).count()) + " ";
     if (!out.empty())
         out.pop_back();
     return out;
@@ -75,15 +75,15 @@ TEST_CASE("a pending unlock waits, and a manually locked lesson is not announced
 
 TEST_CASE("backfill is summarized once, when the course has no pending unlocks")
 {
-    std::vector<lesson_unlock> all{make_backfill_unlock(501), make_backfill_unlock(502, 100s)};
-    CHECK(describe_plan(all, 120s) == "later 220");
-    CHECK(describe_plan(all, 220s) == "501 502");
-    for (auto& o : all)
+    std::vector<lesson_unlock> unlocks{make_backfill_unlock(501), make_backfill_unlock(502, 100s)};
+    CHECK(describe_plan(unlocks, 120s) == "later 220");
+    CHECK(describe_plan(unlocks, 220s) == "501 502");
+    for (auto& o : unlocks)
         o.course_has_pending = true;
-    CHECK(describe_plan(all, 220s) == "later 280");
-    CHECK(describe_plan(all, 24h) == "501 502"); // it does not wait forever
+    CHECK(describe_plan(unlocks, 220s) == "later 280");
+    CHECK(describe_plan(unlocks, 24h) == "501 502"); // it does not wait forever
     auto late = make_backfill_unlock(503);
-    late.is_summed_up = true;
+    late.is_summary_sent = true;
     CHECK(describe_plan({late}, 300s) == "not 503");
     // A lesson of today does not wait for them.
     CHECK(describe_plan({make_backfill_unlock(501), make_unlock(504)}, 3s) == "504 later 120");

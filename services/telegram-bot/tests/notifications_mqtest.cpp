@@ -15,14 +15,14 @@ using namespace coursegate::telegram_bot::tests;
 
 namespace {
 
-events::outgoing to_outgoing_event(const events::envelope& e)
+events::outgoing to_outgoing_event(const events::envelope& envelope)
 {
-    events::outgoing m;
-    m.message_id = base::to_string(e.id);
-    m.type = e.type;
-    m.routing_key = e.routing_key();
-    m.body = e.serialize();
-    return m;
+    events::outgoing out;
+    out.message_id = base::to_string(envelope.id);
+    out.type = envelope.type;
+    out.routing_key = envelope.routing_key();
+    out.body = envelope.serialize();
+    return out;
 }
 
 } // namespace
@@ -31,34 +31,34 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
 {
     const auto topology = slices::topology_of(slices::find("telegram-bot"));
     testkit::broker broker(topology);
-    notification_fixture s;
+    notification_fixture fixture;
     constexpr int students = 20;
     std::vector<events::outgoing> messages;
-    for (int n = 1; n <= students; ++n) {
-        events::grant_issued e;
-        e.grant_id = base::new_uuid();
-        e.user_id = s.add_student(1000 + n);
-        e.course_id = 5;
-        e.lesson_id = 501;
-        e.subscription_code = "GROUP";
-        e.cause = "on_pass";
-        e.priority = "fresh";
-        e.queued_at = e.confirmed_at = base::now();
-        s.add_grant(e.user_id, e.lesson_id);
-        messages.insert(messages.end(), 2, to_outgoing_event(events::wrap("boomstream-grant", e)));
+    for (int number = 1; number <= students; ++number) {
+        events::grant_issued event;
+        event.grant_id = base::new_uuid();
+        event.user_id = fixture.add_student(1000 + number);
+        event.course_id = 5;
+        event.lesson_id = 501;
+        event.subscription_code = "GROUP";
+        event.cause = "on_pass";
+        event.priority = "fresh";
+        event.queued_at = event.confirmed_at = base::now();
+        fixture.add_grant(event.user_id, event.lesson_id);
+        messages.insert(messages.end(), 2, to_outgoing_event(events::wrap("boomstream-grant", event)));
     }
-    events::notification_requested wanted(
-        events::sender::school(), s.anna, "test/1", "Signing secret", "View webhook");
-    messages.insert(messages.end(), 2, to_outgoing_event(events::wrap("web-gateway", wanted)));
-    wanted.heading = "Nobody translated this";
-    messages.push_back(to_outgoing_event(events::wrap("web-gateway", wanted)));
-    s.run_on_loop([&]() -> async::task<void> {
-        const auto ex = s.loop.get_executor();
+    events::notification_requested notification(
+        events::sender::school(), fixture.anna, "test/1", "Signing secret", "View webhook");
+    messages.insert(messages.end(), 2, to_outgoing_event(events::wrap("web-gateway", notification)));
+    notification.heading = "Nobody translated this";
+    messages.push_back(to_outgoing_event(events::wrap("web-gateway", notification)));
+    fixture.run_on_loop([&]() -> async::task<void> {
+        const auto ex = fixture.loop.get_executor();
         amqp::publisher publisher(ex, broker.settings(), topology);
-        outbox::relay relay(ex, s.pool, publisher);
-        notification_sender sender(ex, s.ctx, std::nullopt);
+        outbox::relay relay(ex, fixture.pool, publisher);
+        notification_sender sender(ex, fixture.ctx, std::nullopt);
         events::subscriptions subscriptions;
-        subscribe_notifications(subscriptions, s.ctx);
+        subscribe_notifications(subscriptions, fixture.ctx);
         amqp::consumer consumer(ex, broker.settings(), topology, subscriptions, publisher);
         co_await publisher.start();
         co_await relay.start();
@@ -67,7 +67,7 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
 
         co_await publisher.publish(messages);
         const bool written = co_await testkit::eventually_async(
-            30s, [&] { return s.count_rows("telegram.messages") == students + 1; });
+            30s, [&] { return fixture.count_rows("telegram.messages") == students + 1; });
         CHECK(written);
         amqp::inspector staff(broker.settings());
         const auto dead = broker.prefix() + ".telegram-bot.notifications.dead";
@@ -75,10 +75,10 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
             co_await testkit::eventually_async(30s, [&] { return staff.queue_depth(dead).value_or(0) == 1; });
         CHECK(refused);
         CHECK_THAT(staff.peek(dead, 1).at(0).reason(), Catch::StartsWith("heading: "));
-        s.sql("update telegram.messages set state = 'sent', done_at = now()");
+        fixture.sql("update telegram.messages set state = 'sent', done_at = now()");
         const bool notified = co_await testkit::eventually_async(30s, [&] {
-            return s.count_rows("telegram.v_notifications") == students &&
-                   s.count_rows("telegram.outbox") == 0;
+            return fixture.count_rows("telegram.v_notifications") == students &&
+                   fixture.count_rows("telegram.outbox") == 0;
         });
         CHECK(notified);
 
@@ -87,5 +87,5 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
         co_await relay.stop();
         co_await publisher.stop();
     });
-    CHECK(s.count_rows("telegram.messages") == students + 1);
+    CHECK(fixture.count_rows("telegram.messages") == students + 1);
 }

@@ -14,9 +14,9 @@ base::time_point parse_time(const char* text)
 }
 
 // "-": they may be notified now.
-std::string quiet_hours_end(const quiet_hours& q, const char* now)
+std::string quiet_hours_end(const quiet_hours& hours, const char* now)
 {
-    const auto until = quiet_until(q, parse_time(now));
+    const auto until = quiet_until(hours, parse_time(now));
     if (until)
         CHECK(*until > parse_time(now));
     return until ? base::to_iso8601(*until).substr(0, 16) : "-";
@@ -44,8 +44,8 @@ TEST_CASE("quiet hours use the student's time zone, also across midnight")
 
 TEST_CASE("the next quiet hours are this evening's, or tomorrow's")
 {
-    const auto next = [](const quiet_hours& q, const char* now) {
-        const auto t = next_quiet_time(q, parse_time(now));
+    const auto next = [](const quiet_hours& hours, const char* now) {
+        const auto t = next_quiet_time(hours, parse_time(now));
         return base::to_iso8601(t.from).substr(0, 16) + " " + base::to_iso8601(t.until).substr(0, 16);
     };
     const quiet_hours night{22h, 7h, "Europe/Moscow"}; // UTC+3

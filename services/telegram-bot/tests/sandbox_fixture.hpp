@@ -67,7 +67,7 @@ struct instance_options
     std::chrono::milliseconds lease = 1500ms;
     std::chrono::seconds dependency_timeout = 600s;
     bool polls = true;
-    bool handles = true;
+    bool handles_updates = true;
     int attempt_count = 8; // to send a message
 };
 
@@ -85,7 +85,7 @@ struct instance
           polls(ex, pool, telegram, intake,
               options.polls ? std::vector<std::string>{"main"} : std::vector<std::string>{},
               make_poll_settings(name, options)),
-          handles(options.handles)
+          handles_updates(options.handles_updates)
     {
         ctx.keys = &keys();
         add_billing_hooks(ctx.hooks);
@@ -93,8 +93,8 @@ struct instance
 
     static const base::keyring& keys()
     {
-        static const base::keyring all{base::secret(base::to_base64(std::string(32, 'k')))};
-        return all;
+        static const base::keyring keyring{base::secret(base::to_base64(std::string(32, 'k')))};
+        return keyring;
     }
 
     static http::client_settings make_http_settings()
@@ -135,7 +135,7 @@ struct instance
     {
         co_await pool.start();
         co_await messages.start();
-        if (handles)
+        if (handles_updates)
             co_await updates.start();
         co_await polls.start();
     }
@@ -159,7 +159,7 @@ struct instance
     checkout_handler payments;
     update_intake intake;
     poller polls;
-    bool handles;
+    bool handles_updates;
 };
 
 class sandbox_fixture : public testkit::database
@@ -172,22 +172,22 @@ public:
         REQUIRE(sandbox.wait_for_output("\"ready\"", 30s));
         sql("insert into telegram.bots (name, bot_id, username) values ('main', 8090000001, 'sandbox_bot')");
         set_rate_limits(0, 0, 0);
-        for (const auto who : {ann, bob, joe})
-            call_sandbox_control(
-                "POST", "telegram/users", {{"user", who}, {"first_name", "A < B"}, {"language_code", "en"}});
+        for (const auto telegram_id : {ann, bob, joe})
+            call_sandbox_control("POST", "telegram/users",
+                {{"user", telegram_id}, {"first_name", "A < B"}, {"language_code", "en"}});
     }
 
     std::string url() const { return "http://127.0.0.1:" + std::to_string(port); }
 
     json call_sandbox_control(const std::string& method, const std::string& path, const json& body = nullptr)
     {
-        boost::asio::io_context other;
-        http::client web(other.get_executor());
+        boost::asio::io_context control_loop;
+        http::client web(control_loop.get_executor());
         http::client_request request;
         request.method = method;
         request.url = url() + "/control/" + path;
         request.body = body.is_null() ? "" : body.dump();
-        const auto api_result = testkit::run(other, [&] { return web.send(request); });
+        const auto api_result = testkit::run(control_loop, [&] { return web.send(request); });
         REQUIRE(api_result.has_value());
         INFO(path << ": " << api_result->body);
         REQUIRE(api_result->status < 300);
@@ -200,17 +200,17 @@ public:
             {{"telegram_per_second", per_second}, {"telegram_chat_per_second", to_chat},
                 {"telegram_group_per_minute", to_group}});
     }
-    void send_text_as_user(std::int64_t who, const std::string& text)
+    void send_text_as_user(std::int64_t telegram_id, const std::string& text)
     {
-        call_sandbox_control("POST", "telegram/send", {{"user", who}, {"text", text}});
+        call_sandbox_control("POST", "telegram/send", {{"user", telegram_id}, {"text", text}});
     }
     json telegram_log() { return call_sandbox_control("GET", "telegram/ledger"); }
     // What a chat was sent or had edited, in order.
     std::vector<std::string> received_texts(std::int64_t chat)
     {
         std::vector<std::string> out;
-        const auto all = telegram_log();
-        for (const auto& e : all["entries"])
+        const auto ledger = telegram_log();
+        for (const auto& e : ledger["entries"])
             if (e["chat"] == chat && (e["action"] == "sent" || e["action"] == "edited"))
                 out.push_back(e["text"]);
         return out;
@@ -246,10 +246,10 @@ public:
             limit);
         daemons.clear();
     }
-    async::task<void> wait_until(std::function<bool()> done, std::chrono::milliseconds limit = 20s)
+    async::task<void> wait_until(std::function<bool()> condition, std::chrono::milliseconds limit = 20s)
     {
-        const bool came = co_await testkit::eventually_async(limit, std::move(done));
-        CHECK(came);
+        const bool is_satisfied = co_await testkit::eventually_async(limit, std::move(condition));
+        CHECK(is_satisfied);
     }
 
     int port;
@@ -277,10 +277,10 @@ inline new_message make_broadcast_message(std::int64_t chat, const std::string& 
     return outgoing;
 }
 // Puts messages directly into the send queue, without an update.
-inline void add_to_send_queue(sandbox_fixture& fixture, const std::vector<new_message>& all)
+inline void add_to_send_queue(sandbox_fixture& fixture, const std::vector<new_message>& messages)
 {
     db::session session(fixture.settings_as("telegram-bot"));
-    session.transact([&](db::transaction& tx) { enqueue_messages(tx, all); });
+    session.transact([&](db::transaction& tx) { enqueue_messages(tx, messages); });
 }
 
 } // namespace coursegate::telegram_bot::test

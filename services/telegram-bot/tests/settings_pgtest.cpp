@@ -19,37 +19,38 @@ http::response account_response(
 
 TEST_CASE("/lang changes the account's language, and is answered in it", "[telegram]")
 {
-    student_fixture s;
-    CHECK(render_as_text(s.run_command(choose_language)) ==
+    student_fixture fixture;
+    CHECK(render_as_text(fixture.run_command(choose_language)) ==
           "🌍 Select your language.\n[Русский](lang_ru)[Українська](lang_uk)[✓ English](lang_en)");
-    CHECK(s.calls.empty());
+    CHECK(fixture.calls.empty());
 
-    CHECK(render_as_text(s.press_button("lang_uk")) ==
+    CHECK(render_as_text(fixture.press_button("lang_uk")) ==
           "Готово: далі українською.\n\n🌍 Виберіть мову.\n"
           "[Русский](lang_ru)[✓ Українська](lang_uk)[English](lang_en)");
-    REQUIRE(s.calls.size() == 1);
-    CHECK(s.calls[0].what == "PATCH /v1/me");
-    CHECK(s.calls[0].actor_id == base::to_string(s.anna_id));
-    CHECK(s.calls[0].body == R"({"locale":"uk"})");
-    CHECK_FALSE(s.calls[0].key.empty());
+    REQUIRE(fixture.calls.size() == 1);
+    CHECK(fixture.calls[0].route == "PATCH /v1/me");
+    CHECK(fixture.calls[0].actor_id == base::to_string(fixture.anna_id));
+    CHECK(fixture.calls[0].body == R"({"locale":"uk"})");
+    CHECK_FALSE(fixture.calls[0].key.empty());
 }
 
 TEST_CASE("an unlinked user's language is kept here", "[telegram]")
 {
-    student_fixture s;
-    const auto t = s.make_update(unlinked_user);
-    const auto a = s.press_button("lang_ru", t);
-    s.commit_response(t, a);
-    CHECK(s.query_value("select language from telegram.telegram_users where telegram_id = 701") == "ru");
-    CHECK(s.calls.empty());
+    student_fixture fixture;
+    const auto t = fixture.make_update(unlinked_user);
+    const auto a = fixture.press_button("lang_ru", t);
+    fixture.commit_response(t, a);
+    CHECK(
+        fixture.query_value("select language from telegram.telegram_users where telegram_id = 701") == "ru");
+    CHECK(fixture.calls.empty());
 }
 
 TEST_CASE("/notify shows and changes the notification settings", "[telegram][with-all]")
 {
-    student_fixture s;
-    s.responses.push_back(account_response(
+    student_fixture fixture;
+    fixture.responses.push_back(account_response(
         R"({"by_telegram": true, "by_email": false, "quiet_from": "22:00", "quiet_to": "08:00"})"));
-    CHECK(render_as_text(s.run_command(configure_notifications)) ==
+    CHECK(render_as_text(fixture.run_command(configure_notifications)) ==
           "🔔 <b>Notifications</b>\n"
           "I notify you here about unlocked videos and other updates. Email is used only if Telegram "
           "notifications are off or cannot be delivered.\n"
@@ -62,92 +63,93 @@ TEST_CASE("/notify shows and changes the notification settings", "[telegram][wit
           "[No quiet hours](notify_quiet_none)\n"
           "[🕒 Time zone](notify_zone)");
 
-    s.responses.push_back(account_response(
+    fixture.responses.push_back(account_response(
         R"({"by_telegram": true, "by_email": false, "quiet_from": "12:00", "quiet_to": "15:00"})",
         "Europe/Kiev"));
-    CHECK_THAT(render_as_text(s.run_command(configure_notifications)),
+    CHECK_THAT(render_as_text(fixture.run_command(configure_notifications)),
         Contains("(Kyiv). Notifications are delayed until 15:00."));
 
-    s.responses.push_back(account_response(
+    fixture.responses.push_back(account_response(
         R"({"by_telegram": true, "by_email": false, "quiet_from": null, "quiet_to": null})"));
-    CHECK_THAT(render_as_text(s.press_button("notify_quiet_none")), Contains("[✓ No quiet hours]"));
-    CHECK(s.calls.back().body == R"({"notifications":{"quiet_from":null,"quiet_to":null}})");
+    CHECK_THAT(render_as_text(fixture.press_button("notify_quiet_none")), Contains("[✓ No quiet hours]"));
+    CHECK(fixture.calls.back().body == R"({"notifications":{"quiet_from":null,"quiet_to":null}})");
 
-    s.responses.push_back(account_response(R"({"topics": {"streams": false, "events": true}})"));
-    CHECK_THAT(render_as_text(s.press_button("notify_topic_0_streams")),
+    fixture.responses.push_back(account_response(R"({"topics": {"streams": false, "events": true}})"));
+    CHECK_THAT(render_as_text(fixture.press_button("notify_topic_0_streams")),
         Contains("[🔕 Live streams and recordings](notify_topic_1_streams)") &&
             Contains("[✅ Event reminders](notify_topic_0_events)"));
-    CHECK(s.calls.back().body == R"({"notifications":{"topics":{"streams":false}}})");
+    CHECK(fixture.calls.back().body == R"({"notifications":{"topics":{"streams":false}}})");
 }
 
 TEST_CASE("enabling quiet hours without a time zone prompts for one", "[telegram]")
 {
-    student_fixture s;
+    student_fixture fixture;
     const std::string quiet =
         R"({"by_telegram": true, "by_email": true, "quiet_from": "22:00", "quiet_to": "08:00"})";
-    s.responses.push_back(account_response(quiet, "UTC"));
-    const auto t = s.make_update(anna);
+    fixture.responses.push_back(account_response(quiet, "UTC"));
+    const auto t = fixture.make_update(anna);
     const auto in_moscow = "[Moscow " + format_local_time("Europe/Moscow", t.tr.now()) + "]";
-    const auto cities = render_as_text(s.press_button("notify_quiet_22", t));
+    const auto cities = render_as_text(fixture.press_button("notify_quiet_22", t));
     CHECK_THAT(cities, Contains("Select your local time"));
     CHECK_THAT(cities, Contains(in_moscow + "(notify_zone_Europe/Moscow)"));
     CHECK_THAT(cities, Contains("[← Notifications](notify)"));
 
-    s.responses.push_back(account_response(quiet, "Europe/Moscow"));
-    CHECK_THAT(render_as_text(s.press_button("notify_zone_Europe/Moscow")),
+    fixture.responses.push_back(account_response(quiet, "Europe/Moscow"));
+    CHECK_THAT(render_as_text(fixture.press_button("notify_zone_Europe/Moscow")),
         Contains("Quiet hours: 22:00 to 08:00 (Moscow)"));
-    CHECK(s.calls.back().what == "PATCH /v1/me");
-    CHECK(s.calls.back().body == R"({"time_zone":"Europe/Moscow"})");
+    CHECK(fixture.calls.back().route == "PATCH /v1/me");
+    CHECK(fixture.calls.back().body == R"({"time_zone":"Europe/Moscow"})");
 
     // Later the menu marks the current zone; a forged zone changes nothing.
-    s.sql("update accounts.users set time_zone = 'Europe/Moscow'");
+    fixture.sql("update accounts.users set time_zone = 'Europe/Moscow'");
     for (const auto* data : {"notify_zone", "notify_zone_Europe/Atlantis"})
-        CHECK_THAT(render_as_text(s.press_button(data)), Contains("[✓ Moscow "));
-    CHECK(s.calls.size() == 2);
+        CHECK_THAT(render_as_text(fixture.press_button(data)), Contains("[✓ Moscow "));
+    CHECK(fixture.calls.size() == 2);
 }
 
 TEST_CASE(
     "/stop ends the notifications here, and says that emails go on until they are stopped, too", "[telegram]")
 {
-    student_fixture s;
-    s.responses.push_back(account_response(R"({"by_telegram": false, "by_email": true})"));
-    CHECK(render_as_text(s.run_command(disable_notifications)) ==
+    student_fixture fixture;
+    fixture.responses.push_back(account_response(R"({"by_telegram": false, "by_email": true})"));
+    CHECK(render_as_text(fixture.run_command(disable_notifications)) ==
           "🔕 Telegram notifications are off. Email notifications are still on.\n"
           "[✉️ Turn off emails too](notify_email_0)\n"
           "[🔔 Turn notifications back on](notify_telegram_1)\n"
           "[← Home](courses)");
-    CHECK(s.calls.back().body == R"({"notifications":{"by_telegram":false}})");
+    CHECK(fixture.calls.back().body == R"({"notifications":{"by_telegram":false}})");
 
-    s.responses.push_back(account_response(R"({"by_telegram": false, "by_email": false})"));
-    const auto silent = render_as_text(s.run_command(disable_notifications));
+    fixture.responses.push_back(account_response(R"({"by_telegram": false, "by_email": false})"));
+    const auto silent = render_as_text(fixture.run_command(disable_notifications));
     CHECK_THAT(silent, Contains("Notifications are off."));
     CHECK_THAT(silent, !Contains("notify_email_0"));
 }
 
 TEST_CASE("the menu button is localized when a user starts the bot or selects a language", "[telegram]")
 {
-    student_fixture s;
+    student_fixture fixture;
     std::vector<std::string> named;
-    s.ctx->localize_menu_button = [&](const update_context&, const std::string& language) {
+    fixture.ctx->localize_menu_button = [&](const update_context&, const std::string& language) {
         named.push_back(language);
     };
-    s.run_command(handle_start);
-    s.press_button("lang_uk");
+    fixture.run_command(handle_start);
+    fixture.press_button("lang_uk");
     CHECK(named == std::vector<std::string>{"en", "uk"});
 }
 
 TEST_CASE("a sign-in link is shown only to its owner", "[telegram]")
 {
-    student_fixture s;
-    s.responses.push_back(http::response::json(201, {{"url", "https://site.example/login/link?token=x"}}));
-    const auto a = s.run_command(send_sign_in_link);
+    student_fixture fixture;
+    fixture.responses.push_back(
+        http::response::json(201, {{"url", "https://site.example/login/link?token=x"}}));
+    const auto a = fixture.run_command(send_sign_in_link);
     CHECK_THAT(render_as_text(a), Contains("[Open website](https://site.example/login/link?token=x)"));
     CHECK_THAT(a.replies.front().content.html, !Contains("token"));
-    CHECK(s.calls.back().what == "POST /v1/me/sign-in-links");
+    CHECK(fixture.calls.back().route == "POST /v1/me/sign-in-links");
 
-    auto in_group = s.make_update(anna);
+    auto in_group = fixture.make_update(anna);
     in_group.update.is_group = true;
-    CHECK_THAT(render_as_text(s.run_command(send_sign_in_link, std::move(in_group))),
+    CHECK_THAT(render_as_text(fixture.run_command(send_sign_in_link, std::move(in_group))),
         Contains("(https://t.me/school_bot?start=site)"));
-    CHECK(s.calls.size() == 1);
+    CHECK(fixture.calls.size() == 1);
 }

@@ -30,7 +30,7 @@ class staff_fixture : public testkit::database
 public:
     struct call
     {
-        std::string what; // "POST /v1/grants"
+        std::string route; // "POST /v1/grants"
         std::string actor_id, key;
         http::query query;
         nlohmann::json body;
@@ -122,36 +122,36 @@ public:
 
     // --- Chat input ---
 
-    async::task<response> press_button(std::int64_t who, std::string data)
+    async::task<response> press_button(std::int64_t telegram_id, std::string data)
     {
         update update;
         update.kind = update_kind::button_pressed;
         update.data = std::move(data);
         update.message_id = 700;
-        co_return co_await handle_update(who, std::move(update));
+        co_return co_await handle_update(telegram_id, std::move(update));
     }
-    async::task<response> send_text(std::int64_t who, std::string text)
+    async::task<response> send_text(std::int64_t telegram_id, std::string text)
     {
         update update;
         update.kind = update_kind::message;
         update.text = std::move(text);
-        co_return co_await handle_update(who, std::move(update));
+        co_return co_await handle_update(telegram_id, std::move(update));
     }
 
     // Handles one update as the dispatcher does: messages and writes in one transaction. Every reply must be within
     // Telegram's limits.
-    async::task<response> handle_update(std::int64_t who, update incoming)
+    async::task<response> handle_update(std::int64_t telegram_id, update incoming)
     {
         incoming.id = ++last_update;
-        incoming.chat_id = incoming.chat_id == 0 ? who : incoming.chat_id;
-        incoming.from.id = who;
-        auto there = co_await pool.transact([&](db::transaction& tx) {
+        incoming.chat_id = incoming.chat_id == 0 ? telegram_id : incoming.chat_id;
+        incoming.from.id = telegram_id;
+        auto sender_state = co_await pool.transact([&](db::transaction& tx) {
             return std::pair(
-                find_student_by_telegram(tx, who), find_active_prompt(tx, "main", incoming.chat_id));
+                find_student_by_telegram(tx, telegram_id), find_active_prompt(tx, "main", incoming.chat_id));
         });
-        const auto speaks = there.first ? there.first->locale : texts::user_locale{"en", "UTC"};
-        update_context update{bots.front(), std::move(incoming), there.first, there.second,
-            texts::localizer(catalogue, speaks), {}};
+        const auto locale = sender_state.first ? sender_state.first->locale : texts::user_locale{"en", "UTC"};
+        update_context update{bots.front(), std::move(incoming), sender_state.first, sender_state.second,
+            texts::localizer(catalogue, locale), {}};
         const auto handle = handler_for(*ctx, update);
         REQUIRE(handle != nullptr);
         auto out = co_await handle(*ctx, update);
@@ -244,12 +244,12 @@ private:
     async::task<http::response> handle_gateway_call(http::request& request)
     {
         call recorded;
-        recorded.what = request.method + " " + request.path;
+        recorded.route = request.method + " " + request.path;
         recorded.actor_id = request.headers.get("X-Actor").value_or("");
         recorded.key = request.headers.get("Idempotency-Key").value_or("");
         recorded.query = request.query;
         recorded.body = request.body.empty() ? nlohmann::json() : nlohmann::json::parse(request.body);
-        const auto found = responses.find(recorded.what);
+        const auto found = responses.find(recorded.route);
         calls.push_back(std::move(recorded));
         if (found == responses.end())
             co_return http::response::error(404, "not_found", "There is no such thing.");

@@ -40,29 +40,31 @@ struct payment_fixture : sandbox_fixture
     }
 
     template <class On, class Event>
-    async::task<events::verdict> deliver_event(instance& to, Event e)
+    async::task<events::verdict> deliver_event(instance& target, Event event)
     {
         events::message_context context;
-        On on{to.ctx, to.telegram};
-        co_return co_await on(e, context);
+        On handler{target.ctx, target.telegram};
+        co_return co_await handler(event, context);
     }
     // The link, once the bot has made it.
     async::task<std::string> create_invoice(instance& by, const char* payment)
     {
         const events::stars_invoice_requested event{
             base::parse_uuid(payment).value(), "main", "Drawing", 250};
-        const auto done = co_await deliver_event<on_stars_invoice_requested>(by, event);
-        CHECK(done.what() == events::verdict::kind::ack);
+        const auto verdict = co_await deliver_event<on_stars_invoice_requested>(by, event);
+        CHECK(verdict.what() == events::verdict::kind::ack);
         co_return query_value(
             "select link from telegram.v_star_invoices where payment_id = '" + std::string(payment) + "'");
     }
     // What the person reads: "paid", or why not.
-    async::task<std::string> pay_invoice(std::int64_t who, std::string link)
+    async::task<std::string> pay_invoice(std::int64_t telegram_id, std::string link)
     {
-        const auto begun = call_sandbox_control("POST", "telegram/pay", {{"user", who}, {"invoice", link}});
+        const auto checkout =
+            call_sandbox_control("POST", "telegram/pay", {{"user", telegram_id}, {"invoice", link}});
         json now;
         co_await wait_until([&] {
-            now = call_sandbox_control("GET", "telegram/checkouts/" + begun["checkout"].get<std::string>());
+            now =
+                call_sandbox_control("GET", "telegram/checkouts/" + checkout["checkout"].get<std::string>());
             return now["state"] != "pending";
         });
         co_return now["state"] == "paid" ? "paid" : now["error"].get<std::string>();
@@ -73,103 +75,104 @@ struct payment_fixture : sandbox_fixture
 
 TEST_CASE("only the buyer may pay, once, before expiry and at the right price", "[with-billing]")
 {
-    payment_fixture t;
-    auto& bot = t.add_instance();
-    t.run_scenario([&]() -> async::task<void> {
-        const auto link = co_await t.create_invoice(bot, order);
-        const auto shown =
-            t.call_sandbox_control("GET", "telegram/invoices/" + link.substr(link.find('$') + 1));
-        CHECK(shown["title"] == "Drawing");
-        CHECK_THAT(shown["description"].get<std::string>(),
+    payment_fixture fixture;
+    auto& bot = fixture.add_instance();
+    fixture.run_scenario([&]() -> async::task<void> {
+        const auto link = co_await fixture.create_invoice(bot, order);
+        const auto invoice =
+            fixture.call_sandbox_control("GET", "telegram/invoices/" + link.substr(link.find('$') + 1));
+        CHECK(invoice["title"] == "Drawing");
+        CHECK_THAT(invoice["description"].get<std::string>(),
             Catch::Contains("Seller: School") && !Catch::Contains("Drawing"));
-        const auto bobs = co_await t.pay_invoice(bob, link);
+        const auto bobs = co_await fixture.pay_invoice(bob, link);
         CHECK_THAT(bobs, Catch::Contains("чужой заказ"));
-        const auto strangers = co_await t.pay_invoice(joe, link);
+        const auto strangers = co_await fixture.pay_invoice(joe, link);
         CHECK_THAT(strangers, Catch::Contains("belongs to someone else"));
 
-        t.sql("update billing.payments set amount = 300");
-        const auto dearer = co_await t.pay_invoice(ann, link);
+        fixture.sql("update billing.payments set amount = 300");
+        const auto dearer = co_await fixture.pay_invoice(ann, link);
         CHECK_THAT(dearer, Catch::Contains("price has changed"));
-        t.sql("update billing.payments set amount = 250; update billing.orders set expires_at = now()");
-        const auto late = co_await t.pay_invoice(ann, link);
+        fixture.sql("update billing.payments set amount = 250; update billing.orders set expires_at = now()");
+        const auto late = co_await fixture.pay_invoice(ann, link);
         CHECK_THAT(late, Catch::Contains("has expired"));
-        t.sql("update billing.orders set expires_at = now() + interval '1 min'");
-        CHECK(t.query_number("select count(*) from telegram.star_payments") == 0);
+        fixture.sql("update billing.orders set expires_at = now() + interval '1 min'");
+        CHECK(fixture.query_number("select count(*) from telegram.star_payments") == 0);
 
-        const auto first = co_await t.pay_invoice(ann, link);
+        const auto first = co_await fixture.pay_invoice(ann, link);
         CHECK(first == "paid");
-        co_await t.wait_until(
-            [&] { return t.query_number("select count(*) from telegram.star_payments") == 1; });
-        t.sql("update billing.payments set state = 'succeeded'");
-        const auto again = co_await t.pay_invoice(ann, link);
+        co_await fixture.wait_until(
+            [&] { return fixture.query_number("select count(*) from telegram.star_payments") == 1; });
+        fixture.sql("update billing.payments set state = 'succeeded'");
+        const auto again = co_await fixture.pay_invoice(ann, link);
         CHECK_THAT(again, Catch::Contains("already paid"));
 
-        const auto joes = co_await t.create_invoice(bot, joes_order);
-        t.sql("update billing.payments set state = 'open'");
+        const auto joes = co_await fixture.create_invoice(bot, joes_order);
+        fixture.sql("update billing.payments set state = 'open'");
         const auto unknown =
-            co_await t.pay_invoice(joe, joes); // nobody else's account, and nobody's order but Joe's
+            co_await fixture.pay_invoice(joe, joes); // nobody else's account, and nobody's order but Joe's
         CHECK(unknown == "paid");
     });
 }
 
 TEST_CASE("a missed payment is found in Telegram's transactions and refunded once", "[with-billing]")
 {
-    payment_fixture t;
-    auto& bot = t.add_instance();
-    t.run_scenario([&]() -> async::task<void> {
-        const auto link = co_await t.create_invoice(bot, order);
-        const auto paid = co_await t.pay_invoice(ann, link);
+    payment_fixture fixture;
+    auto& bot = fixture.add_instance();
+    fixture.run_scenario([&]() -> async::task<void> {
+        const auto link = co_await fixture.create_invoice(bot, order);
+        const auto paid = co_await fixture.pay_invoice(ann, link);
         CHECK(paid == "paid");
-        co_await t.wait_until(
-            [&] { return t.query_number("select count(*) from telegram.star_payments") == 1; });
-        const auto charge = t.query_value("select charge_id from telegram.star_payments");
-        t.sql("delete from telegram.star_payments");
+        co_await fixture.wait_until(
+            [&] { return fixture.query_number("select count(*) from telegram.star_payments") == 1; });
+        const auto charge = fixture.query_value("select charge_id from telegram.star_payments");
+        fixture.sql("delete from telegram.star_payments");
         co_await reconcile_star_payments(bot.ctx, bot.telegram);
-        CHECK(t.query_value("select charge_id from telegram.star_payments") == charge);
-        CHECK(t.query_number("select star_transactions_offset from telegram.bots") == 1);
+        CHECK(fixture.query_value("select charge_id from telegram.star_payments") == charge);
+        CHECK(fixture.query_number("select star_transactions_offset from telegram.bots") == 1);
 
         const events::stars_refund_requested event{charge, base::new_uuid()};
         for (int i = 0; i < 2; ++i) {
-            t.sql(
+            fixture.sql(
                 "update telegram.star_payments set returned_at = null"); // as a crash before COMMIT leaves it
-            const auto done = co_await t.deliver_event<on_stars_refund_requested>(bot, event);
-            CHECK(done.what() == events::verdict::kind::ack);
-            CHECK(t.query_number(
+            const auto verdict = co_await fixture.deliver_event<on_stars_refund_requested>(bot, event);
+            CHECK(verdict.what() == events::verdict::kind::ack);
+            CHECK(fixture.query_number(
                       "select count(returned_at) from telegram.star_payments where refusal = ''") == 1);
         }
-        CHECK(t.call_sandbox_control("GET", "telegram/bots")["bots"][0]["stars"] == 0);
+        CHECK(fixture.call_sandbox_control("GET", "telegram/bots")["bots"][0]["stars"] == 0);
     });
 }
 
 TEST_CASE("an instance without billing rejects checkouts, and still records a payment and its refund",
     "[modules][with-billing]")
 {
-    payment_fixture t;
-    auto& bot = t.add_instance();
+    payment_fixture fixture;
+    auto& bot = fixture.add_instance();
     bot.ctx.hooks = {};
-    t.run_scenario([&]() -> async::task<void> {
-        const auto link = co_await t.create_invoice(bot, order);
-        const auto refused = co_await t.pay_invoice(ann, link);
+    fixture.run_scenario([&]() -> async::task<void> {
+        const auto link = co_await fixture.create_invoice(bot, order);
+        const auto refused = co_await fixture.pay_invoice(ann, link);
         CHECK(refused == "Order not found. You have not been charged.");
     });
 
     // Another instance has accepted a checkout, and this one gets the updates that follow.
     const slices::scoped_modules core_only({});
-    db::session session(t.settings_as("telegram-bot"));
-    received_update r;
-    r.parsed.chat_id = r.parsed.from.id = ann;
-    r.parsed.payment.payload = order;
-    r.parsed.payment.charge_id = "charge";
-    r.parsed.payment.amount = 250;
-    r.parsed.id = 1;
-    for (const auto what : {update_kind::paid, update_kind::paid, update_kind::refunded}) {
-        r.parsed.kind = what;
-        ++r.parsed.id;
+    db::session session(fixture.settings_as("telegram-bot"));
+    received_update received;
+    received.parsed.chat_id = received.parsed.from.id = ann;
+    received.parsed.payment.payload = order;
+    received.parsed.payment.charge_id = "charge";
+    received.parsed.payment.amount = 250;
+    received.parsed.id = 1;
+    for (const auto kind : {update_kind::paid, update_kind::paid, update_kind::refunded}) {
+        received.parsed.kind = kind;
+        ++received.parsed.id;
         session.transact([&](db::transaction& tx) {
-            store_updates(tx, "main", update_intake::updates_to_store("main", {r}), "");
+            store_updates(tx, "main", update_intake::updates_to_store("main", {received}), "");
         });
     }
-    CHECK(t.query_number("select sum(stars) from telegram.v_star_payments where returned_at is not null") ==
-          250);
-    CHECK(t.query_number("select count(*) from telegram.outbox where routing_key = 'stars_paid.v1'") == 1);
+    CHECK(fixture.query_number(
+              "select sum(stars) from telegram.v_star_payments where returned_at is not null") == 250);
+    CHECK(fixture.query_number("select count(*) from telegram.outbox where routing_key = 'stars_paid.v1'") ==
+          1);
 }

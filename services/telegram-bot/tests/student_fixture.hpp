@@ -35,7 +35,7 @@ inline constexpr std::int64_t unlinked_user = 701; // has no account here
 // A recorded gateway call.
 struct recorded_call
 {
-    std::string what; // "PATCH /v1/me"
+    std::string route; // "PATCH /v1/me"
     std::string actor_id;
     std::string key;
     std::string body;
@@ -153,16 +153,17 @@ public:
 
     // --- Chat input ---
 
-    update_context make_update(std::int64_t who, const std::string& language = "en")
+    update_context make_update(std::int64_t telegram_id, const std::string& language = "en")
     {
         update update;
         update.id = ++last_update_;
-        update.chat_id = update.from.id = who;
-        update.from.first_name = who == anna ? "Anna <3" : "Bob";
-        auto known = owner().transact([&](db::transaction& tx) { return find_student_by_telegram(tx, who); });
-        texts::user_locale to;
-        to.language = known ? known->locale.language : language;
-        return {main, std::move(update), std::move(known), {}, texts::localizer(texts_, to), {}};
+        update.chat_id = update.from.id = telegram_id;
+        update.from.first_name = telegram_id == anna ? "Anna <3" : "Bob";
+        auto account =
+            owner().transact([&](db::transaction& tx) { return find_student_by_telegram(tx, telegram_id); });
+        texts::user_locale locale;
+        locale.language = account ? account->locale.language : language;
+        return {main, std::move(update), std::move(account), {}, texts::localizer(texts_, locale), {}};
     }
 
     response run_command(update_handler handler, update_context update, const std::string& argument = {})
@@ -190,7 +191,7 @@ public:
     void commit_response(const update_context& update, const response& response)
     {
         auto body = [&](db::transaction& tx) {
-            std::vector<new_message> all;
+            std::vector<new_message> messages;
             for (const auto& reply : response.replies) {
                 new_message outgoing;
                 outgoing.bot = update.bot.name;
@@ -199,9 +200,9 @@ public:
                 outgoing.content = reply.content;
                 outgoing.edits = reply.edits;
                 encrypt_message_secret(outgoing, ctx->keys);
-                all.push_back(std::move(outgoing));
+                messages.push_back(std::move(outgoing));
             }
-            enqueue_messages(tx, all);
+            enqueue_messages(tx, messages);
             for (const auto& write : response.writes)
                 write(tx);
         };

@@ -50,10 +50,10 @@ TEST_CASE("only one's own phone number counts")
 
 TEST_CASE("a photo is a message without text, and service messages are ignored")
 {
-    const auto with = [](const std::string& what) {
+    const auto with = [](const std::string& fields) {
         return parse_update(R"({"update_id":5,"message":{"message_id":7,"from":{"id":5,"first_name":"A"},
             "chat":{"id":5,"type":"private"},)" +
-                            what + "}}");
+                            fields + "}}");
     };
     const auto photo = with(R"("photo":[{"file_id":"x"}],"caption":"look","media_group_id":"13")");
     CHECK(photo.kind == update_kind::message);
@@ -76,7 +76,8 @@ TEST_CASE("unknown update kinds are ignored, and invalid updates are rejected")
     CHECK_THROWS_AS(parse_update(R"({"update_id":5)"), std::invalid_argument);
     CHECK_THROWS_AS(parse_updates(R"({"ok":true,"result":{}})"), std::invalid_argument);
 
-    const auto all = parse_updates(R"({"ok":true,"result":[{"update_id":1,"x":"a\n\"б"},{"update_id":2}]})");
-    REQUIRE(all.size() == 2);
-    CHECK(all[0].json == R"({"update_id":1,"x":"a\n\"б"})");
+    const auto updates =
+        parse_updates(R"({"ok":true,"result":[{"update_id":1,"x":"a\n\"б"},{"update_id":2}]})");
+    REQUIRE(updates.size() == 2);
+    CHECK(updates[0].json == R"({"update_id":1,"x":"a\n\"б"})");
 }

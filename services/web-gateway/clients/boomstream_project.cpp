@@ -38,7 +38,7 @@ async::task<file_list> boomstream_project::list_files(
 {
     file_list out;
     std::set<std::string>
-        seen; // files and folders; a page without a new one is the last, even if `offset` is ignored
+        seen_codes; // files and folders; a page without a new one is the last, even if `offset` is ignored
     std::vector<std::string> folders{""};
     std::size_t offset = 0;
     while (!folders.empty() && std::chrono::steady_clock::now() < deadline) {
@@ -47,15 +47,15 @@ async::task<file_list> boomstream_project::list_files(
             out.error = probe::problem_of(page.error());
             break;
         }
-        const auto seen_before = seen.size();
+        const auto seen_before = seen_codes.size();
         for (const auto& file : page->files)
-            if (seen.insert(file.media).second && (file.has_file || file.is_processed.value_or(false)))
+            if (seen_codes.insert(file.media).second && (file.has_file || file.is_processed.value_or(false)))
                 out.videos.push_back({file.media, file.title});
         for (const auto& folder : page->folders)
-            if (seen.insert(folder).second)
+            if (seen_codes.insert(folder).second)
                 folders.push_back(folder);
         offset += boomstream::folder_page_size;
-        if (seen.size() == seen_before ||
+        if (seen_codes.size() == seen_before ||
             page->files.size() + page->folders.size() < boomstream::folder_page_size)
         {
             folders.erase(folders.begin());

@@ -37,16 +37,16 @@ class category final : public std::error_category
 
 std::optional<std::int64_t> integer_member(const nlohmann::json& object, const char* name)
 {
-    const auto at = object.find(name);
-    if (at == object.end() || !at->is_number_integer())
+    const auto it = object.find(name);
+    if (it == object.end() || !it->is_number_integer())
         return std::nullopt;
-    return at->get<std::int64_t>();
+    return it->get<std::int64_t>();
 }
 
 std::optional<std::string> optional_string_member(const nlohmann::json& object, const char* name)
 {
-    const auto at = object.find(name);
-    return at != object.end() && at->is_string() ? std::optional(at->get<std::string>()) : std::nullopt;
+    const auto it = object.find(name);
+    return it != object.end() && it->is_string() ? std::optional(it->get<std::string>()) : std::nullopt;
 }
 
 // Telegram's example shows a number, but other clients report that a string of digits arrives.
@@ -70,8 +70,8 @@ id_token_claims parse_claims(const nlohmann::json& object)
         if (aud->is_string())
             out.audience.push_back(aud->get<std::string>());
         if (aud->is_array())
-            for (const auto& one : *aud)
-                out.audience.push_back(one.is_string() ? one.get<std::string>() : std::string());
+            for (const auto& audience : *aud)
+                out.audience.push_back(audience.is_string() ? audience.get<std::string>() : std::string());
     }
     out.authorized_party = optional_string_member(object, "azp");
     out.nonce = optional_string_member(object, "nonce");
@@ -91,8 +91,8 @@ id_token_claims parse_claims(const nlohmann::json& object)
 
 const std::error_category& oidc_category() noexcept
 {
-    static const category one;
-    return one;
+    static const category instance;
+    return instance;
 }
 
 std::error_code make_error_code(oidc_errc code) noexcept
@@ -106,9 +106,9 @@ base::result<key_set> key_set::parse(std::string_view json)
     if (!j.is_object() || !j.contains("keys") || !j["keys"].is_array() || j["keys"].size() > max_keys)
         return base::fail(oidc_errc::bad_response, "invalid JSON Web Key Set");
     key_set out;
-    for (const auto& one : j["keys"])
-        if (const auto key = jose::key::from_jwk(one))
-            out.keys_.insert_or_assign(string_or_empty(one, "kid"), *key);
+    for (const auto& jwk : j["keys"])
+        if (const auto key = jose::key::from_jwk(jwk))
+            out.keys_.insert_or_assign(string_or_empty(jwk, "kid"), *key);
     return out;
 }
 

@@ -19,11 +19,11 @@ constexpr auto call_deadline = 8s; // the person waits
 constexpr std::size_t max_response_bytes = 256 * 1024;
 
 async::task<base::result<http::client_response>> fetch(
-    http::client& web, http::destination to, std::string url)
+    http::client& web, http::destination destination, std::string url)
 {
     http::client_request request;
     request.url = std::move(url);
-    request.destination = to;
+    request.destination = destination;
     request.headers.set("Accept", "application/json");
     request.deadline = call_deadline;
     request.max_response_bytes = max_response_bytes;
@@ -48,11 +48,11 @@ bool is_secure_endpoint(const std::string& url, const std::string& issuer)
 std::chrono::seconds cache_lifetime(const http::headers& headers)
 {
     const auto text = headers.get("Cache-Control").value_or("");
-    const auto at = text.find("max-age=");
-    if (at == text.npos)
+    const auto position = text.find("max-age=");
+    if (position == text.npos)
         return 1h;
     std::int64_t seconds = 0;
-    std::from_chars(text.data() + at + 8, text.data() + text.size(), seconds);
+    std::from_chars(text.data() + position + 8, text.data() + text.size(), seconds);
     return std::clamp<std::chrono::seconds>(std::chrono::seconds(seconds), 1min, 24h);
 }
 
@@ -80,11 +80,11 @@ async::task<base::result<oidc_client::endpoints>> oidc_client::discover_endpoint
     co_return found;
 }
 
-async::task<base::result<key_set>> oidc_client::fetch_keys(const endpoints& at, bool force_refresh)
+async::task<base::result<key_set>> oidc_client::fetch_keys(const endpoints& urls, bool force_refresh)
 {
     if (!force_refresh && keys_ && base::now() < keys_until_)
         co_return *keys_;
-    const auto response = co_await fetch(web_, settings_.destination, at.keys);
+    const auto response = co_await fetch(web_, settings_.destination, urls.keys);
     if (!response.has_value())
         co_return response.error();
     auto parsed = key_set::parse(response->body);
@@ -97,10 +97,10 @@ async::task<base::result<key_set>> oidc_client::fetch_keys(const endpoints& at, 
 
 async::task<base::result<std::string>> oidc_client::authorization_url(oidc_auth_request start)
 {
-    const auto at = co_await discover_endpoints();
-    if (!at.has_value())
-        co_return at.error();
-    std::string out = at->authorize + (at->authorize.find('?') == std::string::npos ? "?" : "&");
+    const auto urls = co_await discover_endpoints();
+    if (!urls.has_value())
+        co_return urls.error();
+    std::string out = urls->authorize + (urls->authorize.find('?') == std::string::npos ? "?" : "&");
     out += "response_type=code&client_id=" + base::percent_encode(settings_.client_id);
     out += "&scope=" + base::percent_encode(settings_.scope);
     out += "&redirect_uri=" + base::percent_encode(start.redirect_uri);
@@ -110,18 +110,18 @@ async::task<base::result<std::string>> oidc_client::authorization_url(oidc_auth_
 }
 
 async::task<base::result<std::string>> oidc_client::fetch_id_token(
-    const endpoints& at, const oidc_callback& back)
+    const endpoints& urls, const oidc_callback& callback)
 {
     http::client_request request;
     request.method = "POST";
-    request.url = at.token;
+    request.url = urls.token;
     request.destination = settings_.destination;
     request.headers.set("Content-Type", "application/x-www-form-urlencoded");
     request.headers.set("Accept", "application/json");
-    request.body = "grant_type=authorization_code&code=" + base::percent_encode(back.code) +
-                   "&redirect_uri=" + base::percent_encode(back.redirect_uri) +
+    request.body = "grant_type=authorization_code&code=" + base::percent_encode(callback.code) +
+                   "&redirect_uri=" + base::percent_encode(callback.redirect_uri) +
                    "&client_id=" + base::percent_encode(settings_.client_id) +
-                   "&code_verifier=" + base::percent_encode(back.verifier);
+                   "&code_verifier=" + base::percent_encode(callback.verifier);
     const auto secret = base::percent_encode(settings_.client_secret.expose());
     if (settings_.secret_in_header)
         request.headers.set("Authorization",
@@ -154,24 +154,24 @@ async::task<base::result<std::string>> oidc_client::fetch_id_token(
     co_return token;
 }
 
-async::task<base::result<id_token_claims>> oidc_client::exchange_code(oidc_callback back)
+async::task<base::result<id_token_claims>> oidc_client::exchange_code(oidc_callback callback)
 {
-    if (back.issuer && *back.issuer != settings_.issuer)
+    if (callback.issuer && *callback.issuer != settings_.issuer)
         co_return base::fail(oidc_errc::wrong_claims, "issuer mismatch in the authorization response");
-    const auto at = co_await discover_endpoints();
-    if (!at.has_value())
-        co_return at.error();
-    const auto token = co_await fetch_id_token(*at, back);
+    const auto urls = co_await discover_endpoints();
+    if (!urls.has_value())
+        co_return urls.error();
+    const auto token = co_await fetch_id_token(*urls, callback);
     if (!token.has_value())
         co_return token.error();
-    const auto known = co_await fetch_keys(*at, false);
+    const auto known = co_await fetch_keys(*urls, false);
     if (!known.has_value())
         co_return known.error();
     auto claims = known->verify_token(*token);
     if (!claims.has_value() && claims.error().code == oidc_errc::unknown_key) {
         // Providers rotate their keys. Reload them only once, so that a token with a made-up key costs one
         // call.
-        const auto fresh = co_await fetch_keys(*at, true);
+        const auto fresh = co_await fetch_keys(*urls, true);
         if (!fresh.has_value())
             co_return fresh.error();
         claims = fresh->verify_token(*token);
@@ -181,7 +181,7 @@ async::task<base::result<id_token_claims>> oidc_client::exchange_code(oidc_callb
     id_token_expectations expected;
     expected.issuer = settings_.issuer;
     expected.client_id = settings_.client_id;
-    expected.nonce = back.nonce;
+    expected.nonce = callback.nonce;
     auto error = validate_claims(*claims, expected, base::now());
     if (!error.empty())
         co_return base::fail(oidc_errc::wrong_claims, std::move(error));

@@ -54,7 +54,7 @@ public:
 
     // Exchanges the code for an id_token and checks the token. A code is single-use: after a failure the person starts
     // the sign-in again.
-    async::task<base::result<id_token_claims>> exchange_code(oidc_callback back);
+    async::task<base::result<id_token_claims>> exchange_code(oidc_callback callback);
 
 private:
     struct endpoints
@@ -64,8 +64,9 @@ private:
         std::string keys;
     };
     async::task<base::result<endpoints>> discover_endpoints();
-    async::task<base::result<key_set>> fetch_keys(const endpoints& at, bool force_refresh);
-    async::task<base::result<std::string>> fetch_id_token(const endpoints& at, const oidc_callback& back);
+    async::task<base::result<key_set>> fetch_keys(const endpoints& urls, bool force_refresh);
+    async::task<base::result<std::string>> fetch_id_token(
+        const endpoints& urls, const oidc_callback& callback);
 
     http::client& web_;
     oidc_settings settings_;

@@ -8,13 +8,13 @@ std::string initials_of(const std::string& name)
 {
     std::string out;
     int letters = 0;
-    for (std::size_t at = 0; at < name.size() && letters < 2; ++at) {
-        if (at > 0 && name[at - 1] != ' ')
+    for (std::size_t position = 0; position < name.size() && letters < 2; ++position) {
+        if (position > 0 && name[position - 1] != ' ')
             continue;
         ++letters;
         std::string_view initial; // an emoji may have several code points
         for (std::size_t length = 1; initial.empty(); ++length)
-            initial = input::grapheme_prefix(std::string_view(name).substr(at), length);
+            initial = input::grapheme_prefix(std::string_view(name).substr(position), length);
         out += initial;
     }
     return out;

@@ -4,9 +4,9 @@
 
 namespace coursegate::web_gateway {
 
-void require_rule_permission(const staff_rights& may, courses::rule_kind rule)
+void require_rule_permission(const staff_rights& rights, courses::rule_kind rule)
 {
-    if (properties_of(rule).is_admin_only && !may.changes_all)
+    if (properties_of(rule).is_admin_only && !rights.changes_all)
         throw request_error(error_kind::forbidden, slug::forbidden,
             "Only an admin can unlock lessons for everyone with an account. Use on_enrollment to unlock them "
             "for all enrolled students.",

@@ -14,7 +14,7 @@ namespace coursegate::web_gateway {
 
 // Only an admin may set `always`: it opens lessons to everybody with an account, and the course's author
 // would see their names and codes.
-void require_rule_permission(const staff_rights& may, courses::rule_kind rule);
+void require_rule_permission(const staff_rights& rights, courses::rule_kind rule);
 
 // A staff member, on the site or with an API key.
 struct staff_member
@@ -38,9 +38,9 @@ struct staff_member
     // (`is_own`).
     bool may_restore_access(bool is_staff, bool is_own, bool is_shared) const
     {
-        const bool is_theirs =
-            (rights.helps_people || !rights.own.empty()) && is_own && !is_staff && !is_shared;
-        return !is_key && (rights.changes_all || is_theirs);
+        const bool is_own_student =
+            (rights.restores_sign_in || !rights.own_courses.empty()) && is_own && !is_staff && !is_shared;
+        return !is_key && (rights.changes_all || is_own_student);
     }
     // An API key may not give access to a staff account: a stolen admin key must not make the thief an admin.
     bool may_grant_sign_in(bool is_staff) const { return !is_key || !is_staff; }

@@ -63,7 +63,7 @@ struct manual_decision
 {
     bool open = false;
     std::string by; // an email if the decider is a user here
-    std::string because;
+    std::string reason;
 };
 std::map<std::pair<std::int64_t, std::int64_t>, manual_decision> load_manual_decisions(
     db::transaction& tx, const base::uuid& user_id);

@@ -43,11 +43,11 @@ std::string audit_user_name(const base::uuid& user_id)
     return "user/" + base::to_string(user_id);
 }
 
-void write_audit(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
+void write_audit(db::transaction& tx, const actor& by, std::string_view action, const std::string& target,
     const nlohmann::json& before, const nlohmann::json& after)
 {
-    tx.exec(insert_audit, by.who, by.on_behalf_of, what, target, dump_unless_null(before),
-        dump_unless_null(after), by.why, by.request_id, by.address, by.api_key_id, by.through);
+    tx.exec(insert_audit, by.principal, by.on_behalf_of, action, target, dump_unless_null(before),
+        dump_unless_null(after), by.reason, by.request_id, by.address, by.api_key_id, by.via_daemon);
 }
 
 std::int64_t last_audit_id(db::transaction& tx)
@@ -60,11 +60,11 @@ nlohmann::json audit_rows_since(db::transaction& tx, std::int64_t last, const st
     return nlohmann::json::parse(db::get<std::string>(tx.exec(select_since, last, request_id)[0], "changes"));
 }
 
-void audit_download(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
+void audit_download(db::transaction& tx, const actor& by, std::string_view action, const std::string& target,
     const nlohmann::json& after)
 {
-    if (tx.exec(select_download, by.who, what, target, after.dump()).empty())
-        write_audit(tx, by, what, target, nullptr, after);
+    if (tx.exec(select_download, by.principal, action, target, after.dump()).empty())
+        write_audit(tx, by, action, target, nullptr, after);
 }
 
 void write_remote_audit(db::transaction& tx, const std::string& message_id,

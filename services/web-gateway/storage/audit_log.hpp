@@ -23,7 +23,7 @@ inline constexpr std::string_view service_name = "web-gateway";
 // The name of a person in the log, as actor or as target: "user/<id>".
 std::string audit_user_name(const base::uuid& user_id);
 
-void write_audit(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
+void write_audit(db::transaction& tx, const actor& by, std::string_view action, const std::string& target,
     const nlohmann::json& before, const nlohmann::json& after);
 
 // last_audit_id returns the newest row's id. audit_rows_since returns the rows that one request wrote after that
@@ -33,7 +33,7 @@ nlohmann::json audit_rows_since(db::transaction& tx, std::int64_t last, const st
 
 // Logs a bulk download: a table as a file, the log itself, or all of a person's data. Call it before sending
 // the first byte. A repeat within ten minutes adds no row, so that reads can't flood the log.
-void audit_download(db::transaction& tx, const actor& by, std::string_view what, const std::string& target,
+void audit_download(db::transaction& tx, const actor& by, std::string_view action, const std::string& target,
     const nlohmann::json& after);
 
 // Logs a change that a person made in another daemon, with the time of the change, but none in the

@@ -31,21 +31,21 @@ constexpr db::statement count_staff_links{"accounts.count_staff_links", R"(
 
 } // namespace
 
-std::int64_t daily_audit_usage(db::transaction& tx, const std::string& who)
+std::int64_t daily_audit_usage(db::transaction& tx, const std::string& principal)
 {
-    return db::get<std::int64_t>(tx.exec(select_audited_bytes, who)[0], "bytes");
+    return db::get<std::int64_t>(tx.exec(select_audited_bytes, principal)[0], "bytes");
 }
 
 void require_sign_in_link_quota(db::transaction& tx, const site::actor& by, const base::uuid& user_id)
 {
-    if (!by.who.starts_with("user/"))
+    if (!by.principal.starts_with("user/"))
         return;
-    const auto made = tx.exec(count_staff_links, by.who, audit_user_name(user_id), user_id);
-    if (db::get<bool>(made[0], "is_refused") ||
-        db::get<std::int64_t>(made[0], "in_all") >= max_links_per_day ||
-        db::get<std::int64_t>(made[0], "for_one") >= max_links_per_account)
+    const auto counts = tx.exec(count_staff_links, by.principal, audit_user_name(user_id), user_id);
+    if (db::get<bool>(counts[0], "is_refused") ||
+        db::get<std::int64_t>(counts[0], "in_all") >= max_links_per_day ||
+        db::get<std::int64_t>(counts[0], "for_one") >= max_links_per_account)
         throw site::limit_reached("user",
-            {std::string(texts::say(
+            {std::string(texts::msg(
                  "You cannot create more sign-in links for this person right now. The daily limit is {max} "
                  "in total and {for_one} per person. Use the last link, or contact an admin.")),
                 {{"max", std::to_string(max_links_per_day)},

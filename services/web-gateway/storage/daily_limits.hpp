@@ -10,8 +10,8 @@
 
 namespace coursegate::web_gateway {
 
-// The bytes of the audit rows of `who` ("user/<id>"), whichever daemon made the changes.
-std::int64_t daily_audit_usage(db::transaction& tx, const std::string& who);
+// The bytes of the audit rows of `principal` ("user/<id>"), whichever daemon made the changes.
+std::int64_t daily_audit_usage(db::transaction& tx, const std::string& principal);
 
 // Each staff-created sign-in link sends the account owner an email that cannot be disabled. Throws `request_error`
 // (limit_reached) if `by` has made too many, in all or for this account, or if the owner has blocked `by`. The

@@ -41,12 +41,12 @@ constexpr db::statement undo_requests{"accounts.undo_requests", R"(
     returning request_id, kind, course_id, user_id, lesson_id)"};
 
 // One audit row per student, which appears in that student's timeline.
-void write_audit_rows(db::transaction& tx, const actor& by, const std::string& what,
+void write_audit_rows(db::transaction& tx, const actor& by, const std::string& action,
     const base::uuid& batch_id, std::int64_t course_id, const std::vector<user_lesson>& lessons)
 {
     std::map<base::uuid, std::vector<std::int64_t>> by_person;
-    for (const auto& one : lessons)
-        by_person[one.user_id].push_back(one.lesson_id);
+    for (const auto& lesson : lessons)
+        by_person[lesson.user_id].push_back(lesson.lesson_id);
     for (const auto& [user_id, ids] : by_person) {
         auto target = audit_user_name(user_id) + "/course/" + std::to_string(course_id);
         if (ids.size() == 1)
@@ -56,21 +56,21 @@ void write_audit_rows(db::transaction& tx, const actor& by, const std::string& w
         after["lessons"] = ids;
         if (by.message_to_student)
             after["message_to_student"] = *by.message_to_student;
-        write_audit(tx, by, what, target, nullptr, after);
+        write_audit(tx, by, action, target, nullptr, after);
     }
 }
 
 template <class Event>
 events::envelope make_request_event(
-    const actor& by, const base::uuid& request_id, std::int64_t course_id, const user_lesson& what)
+    const actor& by, const base::uuid& request_id, std::int64_t course_id, const user_lesson& target)
 {
     Event event;
     event.request_id = request_id;
-    event.user_id = what.user_id;
+    event.user_id = target.user_id;
     event.course_id = course_id;
-    event.lesson_id = what.lesson_id;
+    event.lesson_id = target.lesson_id;
     event.actor = by.name();
-    event.reason = by.why.value_or("");
+    event.reason = by.reason.value_or("");
     event.message_to_student = by.message_to_student;
     return events::wrap(service_name, event, cause_of(by));
 }
@@ -78,25 +78,25 @@ events::envelope make_request_event(
 } // namespace
 
 created_batch create_access_batch(db::transaction& tx, const actor& by, bool opens, std::int64_t course_id,
-    const std::vector<user_lesson>& what)
+    const std::vector<user_lesson>& targets)
 {
     created_batch out;
     out.batch_id = base::new_uuid();
     std::vector<base::uuid> people;
     std::vector<std::int64_t> lessons;
     std::vector<events::envelope> envelopes;
-    for (const auto& one : what) {
+    for (const auto& target : targets) {
         const auto& id = out.requests.emplace_back(base::new_uuid());
-        people.push_back(one.user_id);
-        lessons.push_back(one.lesson_id);
-        envelopes.push_back(opens
-                                ? make_request_event<events::grant_requested>(by, id, course_id, one)
-                                : make_request_event<events::grant_revoke_requested>(by, id, course_id, one));
+        people.push_back(target.user_id);
+        lessons.push_back(target.lesson_id);
+        envelopes.push_back(
+            opens ? make_request_event<events::grant_requested>(by, id, course_id, target)
+                  : make_request_event<events::grant_revoke_requested>(by, id, course_id, target));
     }
     const std::string kind = opens ? "grant" : "revoke";
     tx.exec(insert_batch, kind, course_id, by.name(), out.batch_id, out.requests, people, lessons,
-        by.why.value_or(""), by.message_to_student);
-    write_audit_rows(tx, by, opens ? "grant.grant" : "grant.revoke", out.batch_id, course_id, what);
+        by.reason.value_or(""), by.message_to_student);
+    write_audit_rows(tx, by, opens ? "grant.grant" : "grant.revoke", out.batch_id, course_id, targets);
     outbox::add_envelopes(tx, envelopes);
     return out;
 }
@@ -132,7 +132,7 @@ int undo_access_batch(
 }
 
 void reset_to_rules(
-    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<user_lesson>& what)
+    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<user_lesson>& targets)
 {
     std::vector<base::uuid> requests, people;
     std::vector<std::int64_t> lessons;
@@ -141,15 +141,15 @@ void reset_to_rules(
     event.kind = "reset";
     event.course_id = course_id;
     event.actor = by.name();
-    for (const auto& one : what) {
+    for (const auto& target : targets) {
         event.request_id = requests.emplace_back(base::new_uuid());
-        event.user_id = people.emplace_back(one.user_id);
-        event.lesson_id = lessons.emplace_back(one.lesson_id);
+        event.user_id = people.emplace_back(target.user_id);
+        event.lesson_id = lessons.emplace_back(target.lesson_id);
         envelopes.push_back(events::wrap(service_name, event, cause_of(by)));
     }
     tx.exec(insert_batch, event.kind, course_id, event.actor, nullptr, requests, people, lessons,
-        by.why.value_or(""), nullptr);
-    write_audit_rows(tx, by, "grant.reset", base::new_uuid(), course_id, what);
+        by.reason.value_or(""), nullptr);
+    write_audit_rows(tx, by, "grant.reset", base::new_uuid(), course_id, targets);
     outbox::add_envelopes(tx, envelopes);
 }
 

@@ -23,9 +23,9 @@ struct created_batch
     std::vector<base::uuid> requests; // in the order of the input
 };
 
-// Asks boomstream-grant to unlock or lock all of them; `by.why` is the reason.
+// Asks boomstream-grant to unlock or lock all of them; `by.reason` is the reason.
 created_batch create_access_batch(db::transaction& tx, const actor& by, bool opens, std::int64_t course_id,
-    const std::vector<user_lesson>& what);
+    const std::vector<user_lesson>& targets);
 
 // A batch that can still be undone, which is possible for an hour.
 struct undoable_batch
@@ -50,6 +50,6 @@ int undo_access_batch(
 // Lets these lessons follow the access rules again: earlier manual decisions no longer count, and a lesson that nothing
 // unlocks now is locked until something does. Unlike a batch, this cannot be undone.
 void reset_to_rules(
-    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<user_lesson>& what);
+    db::transaction& tx, const actor& by, std::int64_t course_id, const std::vector<user_lesson>& targets);
 
 } // namespace coursegate::web_gateway

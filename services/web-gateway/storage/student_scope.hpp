@@ -21,6 +21,6 @@ struct student_scope
 
 inline const student_scope whole_school{true, {}, {}};
 
-student_scope scope_of(const staff_member& who);
+student_scope scope_of(const staff_member& staff);
 
 } // namespace coursegate::web_gateway

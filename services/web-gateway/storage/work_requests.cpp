@@ -96,7 +96,7 @@ base::uuid create_lesson_request(db::transaction& tx, const actor& by, const cha
     auto request = new_request(by, kind, course_id);
     request.lesson_id = lesson_id;
     request.user_id = user_id;
-    write_request(tx, request, by.why.value_or(""), by.message_to_student);
+    write_request(tx, request, by.reason.value_or(""), by.message_to_student);
     nlohmann::json after;
     after["request_id"] = base::to_string(request.request_id);
     if (by.message_to_student)
@@ -109,7 +109,7 @@ base::uuid create_lesson_request(db::transaction& tx, const actor& by, const cha
     event.course_id = course_id;
     event.lesson_id = lesson_id;
     event.actor = request.actor;
-    event.reason = by.why.value_or("");
+    event.reason = by.reason.value_or("");
     event.message_to_student = by.message_to_student;
     outbox::add(tx, service_name, event, cause_of(by));
     return request.request_id;
@@ -206,7 +206,7 @@ base::uuid request_buyer_import(db::transaction& tx, const actor& by, std::int64
     event.buyer_id = base::to_string(buyer_id);
     event.user_id = base::to_string(user_id);
     event.actor = request.actor;
-    event.reason = by.why.value_or("");
+    event.reason = by.reason.value_or("");
     write_audit(tx, by, "buyer.import", "user/" + *event.user_id + "/" + course_audit_target(course_id),
         nullptr,
         nlohmann::json{
@@ -226,7 +226,7 @@ base::uuid request_ignore_buyers(db::transaction& tx, const actor& by, std::int6
     event.course_id = course_id;
     event.resolution = "leave";
     event.actor = request.actor;
-    event.reason = by.why.value_or("");
+    event.reason = by.reason.value_or("");
     outbox::add(tx, service_name, event, cause_of(by));
     return request.request_id;
 }

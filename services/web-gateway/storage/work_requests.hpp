@@ -33,7 +33,7 @@ struct work_request
 BOOST_DESCRIBE_STRUCT(
     work_request, (), (request_id, kind, course_id, lesson_id, user_id, stepik_user_id, actor, requested_at))
 
-// Each returns the new request's id. `by.why` is the reason of grant and revoke. Many at once: lesson_access_batches.hpp.
+// Each returns the new request's id. `by.reason` is the reason of grant and revoke. Many at once: lesson_access_batches.hpp.
 base::uuid request_grant(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id);
 base::uuid request_revoke(db::transaction& tx, const actor& by, const base::uuid& user_id,

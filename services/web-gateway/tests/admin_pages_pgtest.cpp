@@ -27,15 +27,15 @@ struct admin_fixture : classroom
         add_member("boris@example.net", "222222222", {}, R"(, "first_name": "Boris", "stepik_user_id": 901)");
     std::string clara = add_member("clara@example.net", "333333333");
     std::string dora = add_member("dora@example.net", "444444444");
-    browser author{g};
-    browser support{g};
+    test_browser author{gateway};
+    test_browser support{gateway};
 
     admin_fixture()
     {
-        g.add_course(6);
+        gateway.add_course(6);
         assign_role(clara, R"({"role": "author", "course_id": 6})");
         assign_role(dora, R"({"role": "support"})");
-        g.sql("delete from fixture.v_grants");
+        gateway.sql("delete from fixture.v_grants");
         REQUIRE(author.sign_in("clara@example.net", "333333333").status == 303);
         REQUIRE(support.sign_in("dora@example.net", "444444444").status == 303);
     }
@@ -46,43 +46,44 @@ struct admin_fixture : classroom
         const std::string& state = "confirmed", const std::string& ago = "2 seconds")
     {
         const auto id = base::to_string(base::new_uuid());
-        g.sql(R"(
+        gateway.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause,
         priority, attempts, earliest_passed_at, latest_passed_at, seen_at, queued_at, requested_at, confirmed_at, updated_at)
-    select ')" +
-              id + "', '" + user + "', " + std::to_string(course) + ", " + std::to_string(lesson) +
-              ", coalesce((select min(subscription_code) from catalog.lesson_media where course_id = " +
-              std::to_string(course) + " and lesson_id = " + std::to_string(lesson) + "), 'S'), '" + state +
-              "', 'on_pass', 'fresh', 1, t - interval '30 s', t, t, t, t + interval '8 ms',"
-              " CASE WHEN '" +
-              state +
-              "' = 'confirmed' THEN t + interval '1.208 s' END, t + interval '1.208 s'"
-              " from (select now() - interval '" +
-              ago + "' AS t) clock");
+    select ')" + id +
+                    "', '" + user + "', " + std::to_string(course) + ", " + std::to_string(lesson) +
+                    ", coalesce((select min(subscription_code) from catalog.lesson_media where course_id = " +
+                    std::to_string(course) + " and lesson_id = " + std::to_string(lesson) + "), 'S'), '" +
+                    state +
+                    "', 'on_pass', 'fresh', 1, t - interval '30 s', t, t, t, t + interval '8 ms',"
+                    " CASE WHEN '" +
+                    state +
+                    "' = 'confirmed' THEN t + interval '1.208 s' END, t + interval '1.208 s'"
+                    " from (select now() - interval '" +
+                    ago + "' AS t) clock");
         return id;
     }
 
-    async::task<void> append_event(events::envelope e)
+    async::task<void> append_event(events::envelope envelope)
     {
         std::vector<feed_record> records;
-        records.push_back(to_feed_record(e));
-        co_await g.db().transact([&](db::transaction& tx) { append_to_feed(tx, records); });
+        records.push_back(to_feed_record(envelope));
+        co_await gateway.db().transact([&](db::transaction& tx) { append_to_feed(tx, records); });
     }
 
     static events::envelope grant_issued_event(const std::string& grant, const std::string& user, int course,
         base::duration took = 31s, base::time_point at = base::now())
     {
-        events::grant_issued e;
-        e.grant_id = base::parse_uuid(grant).value();
-        e.user_id = base::parse_uuid(user).value();
-        e.course_id = course;
-        e.lesson_id = 501;
-        e.subscription_code = "S";
-        e.cause = "on_pass";
-        e.priority = "fresh";
-        e.queued_at = e.confirmed_at = at;
-        e.earliest_passed_at = e.confirmed_at - took;
-        return events::wrap("boomstream-grant", e);
+        events::grant_issued issued;
+        issued.grant_id = base::parse_uuid(grant).value();
+        issued.user_id = base::parse_uuid(user).value();
+        issued.course_id = course;
+        issued.lesson_id = 501;
+        issued.subscription_code = "S";
+        issued.cause = "on_pass";
+        issued.priority = "fresh";
+        issued.queued_at = issued.confirmed_at = at;
+        issued.earliest_passed_at = issued.confirmed_at - took;
+        return events::wrap("boomstream-grant", issued);
     }
 };
 
@@ -116,15 +117,15 @@ std::string stream_url(const page_response& page)
     return out;
 }
 
-std::string cookie_header(const browser& b)
+std::string cookie_header(const test_browser& browser)
 {
-    return "Cookie: __Host-session=" + b.token() + "\r\n";
+    return "Cookie: __Host-session=" + browser.token() + "\r\n";
 }
 
-json_document event_json(const std::optional<http::sse_event>& e)
+json_document event_json(const std::optional<http::sse_event>& event)
 {
     json_document out;
-    out.text = e ? e->data : "";
+    out.text = event ? event->data : "";
     return out;
 }
 
@@ -132,18 +133,19 @@ json_document event_json(const std::optional<http::sse_event>& e)
 
 TEST_CASE("the grant list has all timestamps, filters and pagination, and authors see only their courses")
 {
-    admin_fixture s;
+    admin_fixture school;
     testkit::avoid_midnight();
-    const auto annas = s.add_grant(s.anna, 5, 501);
-    const auto failed = s.add_grant(s.anna, 5, 502, "failed");
-    s.g.sql("update fixture.v_grants set provider_reason = 'user <not> found', cause = 'manual' where state "
-            "= 'failed'");
-    const auto boriss = s.add_grant(s.boris, 6, 501, "confirmed", "3 days");
-    s.g.sql(
+    const auto annas = school.add_grant(school.anna, 5, 501);
+    const auto failed = school.add_grant(school.anna, 5, 502, "failed");
+    school.gateway.sql(
+        "update fixture.v_grants set provider_reason = 'user <not> found', cause = 'manual' where state "
+        "= 'failed'");
+    const auto boriss = school.add_grant(school.boris, 6, 501, "confirmed", "3 days");
+    school.gateway.sql(
         "insert into fixture.v_notifications select user_id, course_id, lesson_id, 'telegram', confirmed_at + "
         "interval '17 s' from fixture.v_grants where grant_id = '" +
         annas + "'");
-    const auto all = s.support.get("/admin/grants");
+    const auto all = school.support.get("/admin/grants");
     REQUIRE(all.status == 200);
     const auto row = grant_row_html(all, annas);
     CHECK(has(row, "Anna"));
@@ -165,13 +167,13 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
     CHECK(before(failed, annas) == (failed > annas));
     CHECK(all.contains("data-new=\"Show new rows: {n}\""));
     const auto of_anna = "' where grant_id = '" + annas + "'";
-    s.g.sql("update fixture.v_grants set priority = 'backfill" + of_anna);
-    CHECK(has(grant_row_html(s.support.get("/admin/grants"), annas), "<td>lesson passed</td>"));
-    s.g.sql("update fixture.v_grants set priority = 'fresh" + of_anna);
+    school.gateway.sql("update fixture.v_grants set priority = 'backfill" + of_anna);
+    CHECK(has(grant_row_html(school.support.get("/admin/grants"), annas), "<td>lesson passed</td>"));
+    school.gateway.sql("update fixture.v_grants set priority = 'fresh" + of_anna);
     CHECK(all.contains("aria-current=\"page\">Video unlocks</a>"));
 
-    const auto shows = [&](browser& b, const std::string& query) {
-        const auto page = b.get("/admin/grants?" + query);
+    const auto shows = [&](test_browser& browser, const std::string& query) {
+        const auto page = browser.get("/admin/grants?" + query);
         INFO(query << "\n" << page.text);
         REQUIRE(page.status == 200);
         std::string out;
@@ -180,37 +182,37 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
                 out += message;
         return out;
     };
-    CHECK(shows(s.support, "course=6") == "b");
-    CHECK(shows(s.support, "student=ANNA%40") == "af");
-    CHECK(shows(s.support, "student=boris") == "b");
-    CHECK(shows(s.support, "student=901") == "b");
-    CHECK(shows(s.support, "student=90") == ""); // an ID must match exactly
-    CHECK(shows(s.support, "state=failed") == "f");
-    CHECK(shows(s.support, "cause=on_pass") == "ab");
-    CHECK(shows(s.support, "lesson=502") == "f");
-    const auto then =
-        s.g.query_value("select to_char((now() - interval '3 days') at time zone 'UTC', 'YYYY-MM-DD')");
-    CHECK(shows(s.support, "day=" + then) == "b");
-    CHECK(shows(s.support, "course=5&state=confirmed&student=") == "a");
+    CHECK(shows(school.support, "course=6") == "b");
+    CHECK(shows(school.support, "student=ANNA%40") == "af");
+    CHECK(shows(school.support, "student=boris") == "b");
+    CHECK(shows(school.support, "student=901") == "b");
+    CHECK(shows(school.support, "student=90") == ""); // an ID must match exactly
+    CHECK(shows(school.support, "state=failed") == "f");
+    CHECK(shows(school.support, "cause=on_pass") == "ab");
+    CHECK(shows(school.support, "lesson=502") == "f");
+    const auto then = school.gateway.query_value(
+        "select to_char((now() - interval '3 days') at time zone 'UTC', 'YYYY-MM-DD')");
+    CHECK(shows(school.support, "day=" + then) == "b");
+    CHECK(shows(school.support, "course=5&state=confirmed&student=") == "a");
     for (const auto* bad :
         {"state=x", "cause=x", "day=26.11.2026", "day=2026-13-01", "course=x", "else=1", "cursor=x"})
-        CHECK(s.support.get(std::string("/admin/grants?") + bad).status == 400);
+        CHECK(school.support.get(std::string("/admin/grants?") + bad).status == 400);
 
-    CHECK(shows(s.author, "") == "b");
-    CHECK(shows(s.author, "student=anna") == "");
-    CHECK(s.author.get("/admin/grants?course=5").status == 404);
-    CHECK_FALSE(s.author.get("/admin/grants").contains("Course 5")); // nor among the choices
-    s.sign_in();
-    CHECK(s.b.get("/admin/grants").status == 403);
+    CHECK(shows(school.author, "") == "b");
+    CHECK(shows(school.author, "student=anna") == "");
+    CHECK(school.author.get("/admin/grants?course=5").status == 404);
+    CHECK_FALSE(school.author.get("/admin/grants").contains("Course 5")); // nor among the choices
+    school.sign_in();
+    CHECK(school.browser.get("/admin/grants").status == 403);
 
-    s.g.sql(R"(
+    school.gateway.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause,
         priority) select ('ffffffff-0000-7000-8000-' || lpad(n::text, 12, '0'))::uuid, user_id, 6, 504, 'S',
       'pending', 'on_pass',
       'fresh' from fixture.v_grants, generate_series(1, 58) n where grant_id = ')" +
-            boriss + "'");
-    const auto first = s.support.get("/admin/grants?student=boris");
-    const auto second = s.support.get(href_by_link_text(first, "Older"));
+                       boriss + "'");
+    const auto first = school.support.get("/admin/grants?student=boris");
+    const auto second = school.support.get(href_by_link_text(first, "Older"));
     REQUIRE(second.status == 200);
     CHECK(second.contains(boriss));
     CHECK_FALSE(second.contains(annas));         // the filter goes along
@@ -226,55 +228,55 @@ TEST_CASE("the grant list has all timestamps, filters and pagination, and author
 
 TEST_CASE("today's unlock latency is shown in percentiles and by hour, and authors see only their median")
 {
-    admin_fixture s;
+    admin_fixture school;
     testkit::avoid_midnight();
-    CHECK(s.support.get("/admin/grants")
+    CHECK(school.support.get("/admin/grants")
             .contains("No videos have been unlocked yet for lessons passed today."));
     // One statement, or an hour could begin among them. The last rows waited longer, but not today.
-    s.g.sql(R"(
+    school.gateway.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, state, priority, earliest_passed_at, confirmed_at)
     select gen_random_uuid(), gen_random_uuid(), course, 501, 'confirmed', 'fresh', at - took * interval '1 s', at
     from (select 5 as course, n as took, now() as at from generate_series(1, 100) n
       union all values (6, 500, now()), (5, 600, now() - interval '10 days'), (5, 1200, now() - interval '40 days')) g)");
-    const auto page = s.support.get("/admin/grants?course=5");
+    const auto page = school.support.get("/admin/grants?course=5");
     CHECK(page.contains("<strong>50 s</strong>"));
     CHECK(page.contains("<strong>95 s</strong>"));
     CHECK(page.contains("<strong>99 s</strong>"));
     CHECK(page.contains("<strong>100 videos</strong>"));
     CHECK(page.contains("<td class=\"number\">50 s</td><td class=\"number\">95 s</td>"));
-    const auto today = s.support.get("/admin/analytics?course=5&days=1");
+    const auto today = school.support.get("/admin/analytics?course=5&days=1");
     CHECK(today.contains("<dt>Median unlock time</dt><dd><strong>50 s</strong>"));
     CHECK(today.contains("<dt>95th percentile</dt><dd><strong>95 s</strong>"));
-    CHECK(s.support.get("/admin/analytics?course=5")
+    CHECK(school.support.get("/admin/analytics?course=5")
             .contains("<strong>51 s</strong> <small>Previous period: 20 min</small>"));
-    CHECK(s.support.get("/admin/analytics?course=5&days=365").contains("<strong>102 videos</strong>"));
-    CHECK(s.support.get("/admin/analytics?course=5&days=2").status == 400);
-    const auto times = s.g.call("GET", "/v1/grants/latency?course=5");
+    CHECK(school.support.get("/admin/analytics?course=5&days=365").contains("<strong>102 videos</strong>"));
+    CHECK(school.support.get("/admin/analytics?course=5&days=2").status == 400);
+    const auto times = school.gateway.call("GET", "/v1/grants/latency?course=5");
     CHECK(times.at("/today/count") == "100");
     CHECK(times.at("/today/p95").starts_with("95"));
     CHECK(times.size("/hours") == 1);
     for (const auto* path : {"/admin/grants", "/admin/problems", "/admin/analytics?days=1"})
-        CHECK_FALSE(s.author.get(path).contains("percentile"));
-    CHECK(s.author.get("/admin").contains("<strong>8</strong>"));
-    const auto of_one = s.support.get("/admin/analytics?course=6&days=1");
+        CHECK_FALSE(school.author.get(path).contains("percentile"));
+    CHECK(school.author.get("/admin").contains("<strong>8</strong>"));
+    const auto of_one = school.support.get("/admin/analytics?course=6&days=1");
     CHECK((of_one.contains("<strong>8 min</strong>") && !of_one.contains("percentile</dt>")));
-    s.g.sql("update fixture.v_grants set priority = 'backfill' where course_id = 6");
-    CHECK(s.support.get("/admin/analytics?course=6&days=1")
+    school.gateway.sql("update fixture.v_grants set priority = 'backfill' where course_id = 6");
+    CHECK(school.support.get("/admin/analytics?course=6&days=1")
             .contains("No videos have been unlocked yet for lessons passed today."));
 }
 
 TEST_CASE("the grant stream continues from its page's cursor, respects permissions, and resumes")
 {
-    admin_fixture s;
-    const auto page = s.author.get("/admin/grants");
+    admin_fixture school;
+    const auto page = school.author.get("/admin/grants");
     auto watch = [&]() -> async::task<void> {
         // Between the page and its stream.
-        const auto first = s.add_grant(s.boris, 6, 501);
-        const auto first_event = s.grant_issued_event(first, s.boris, 6);
-        co_await s.append_event(first_event);
-        sse_client stream(s.g.executor(), s.g.port());
+        const auto first = school.add_grant(school.boris, 6, 501);
+        const auto first_event = school.grant_issued_event(first, school.boris, 6);
+        co_await school.append_event(first_event);
+        sse_client stream(school.gateway.executor(), school.gateway.port());
         const auto target = stream_url(page);
-        const auto status = co_await stream.open(target, cookie_header(s.author));
+        const auto status = co_await stream.open(target, cookie_header(school.author));
         CHECK(status == "HTTP/1.1 200 OK");
         auto seen = co_await stream.next_event(20s);
         REQUIRE(seen);
@@ -283,17 +285,17 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
         CHECK(has(event_json(seen).at("/html"), "boris@example.net"));
 
         // Anna's is another author's course; a pass leads to the grant that waits for it.
-        const auto annas = s.add_grant(s.anna, 5, 501);
-        const auto annas_event = s.grant_issued_event(annas, s.anna, 5);
-        co_await s.append_event(annas_event);
-        const auto waiting = s.add_grant(s.boris, 6, 504, "pending");
+        const auto annas = school.add_grant(school.anna, 5, 501);
+        const auto annas_event = school.grant_issued_event(annas, school.anna, 5);
+        co_await school.append_event(annas_event);
+        const auto waiting = school.add_grant(school.boris, 6, 504, "pending");
         events::lesson_passed pass;
         pass.course_id = 6;
         pass.stepik_user_id = 901;
         pass.lesson_id = 504;
         pass.latest_passed_at = pass.seen_at = base::now();
         const auto pass_event = events::wrap("stepik-sync", pass);
-        co_await s.append_event(pass_event);
+        co_await school.append_event(pass_event);
         seen = co_await stream.next_event(20s);
         REQUIRE(seen);
         CHECK(has(event_json(seen).at("/html"), waiting));
@@ -303,13 +305,13 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
         // So does the notification that tells the student of it.
         events::notification_sent notification;
         notification.notification_id = base::new_uuid();
-        notification.user_id = base::parse_uuid(s.boris).value();
+        notification.user_id = base::parse_uuid(school.boris).value();
         notification.channel = "telegram";
         notification.course_id = 6;
         notification.lesson_ids = {501};
         notification.notified_at = base::now();
         const auto notification_event = events::wrap("telegram-bot", notification);
-        co_await s.append_event(notification_event);
+        co_await school.append_event(notification_event);
         seen = co_await stream.next_event(20s);
         REQUIRE(seen);
         CHECK(has(event_json(seen).at("/html"), "id=\"grant-" + first + "\""));
@@ -318,17 +320,17 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
 
         // Events during the disconnect. A row becomes visible once every older transaction on the server has ended, so
         // they may arrive in batches: here another transaction holds back the last two.
-        db::session neighbour(s.g.settings());
+        db::session neighbour(school.gateway.settings());
         std::vector<std::string> missed;
         for (int i = 0; i < 3; ++i) {
             if (i == 1)
                 neighbour.execute_plain("begin; select pg_current_xact_id()");
-            missed.push_back(s.add_grant(s.boris, 6, 502));
-            const auto e = s.grant_issued_event(missed.back(), s.boris, 6);
-            co_await s.append_event(e);
+            missed.push_back(school.add_grant(school.boris, 6, 502));
+            const auto e = school.grant_issued_event(missed.back(), school.boris, 6);
+            co_await school.append_event(e);
         }
-        sse_client again(s.g.executor(), s.g.port());
-        co_await again.open(target, cookie_header(s.author) + "Last-Event-ID: " + cursor + "\r\n");
+        sse_client again(school.gateway.executor(), school.gateway.port());
+        co_await again.open(target, cookie_header(school.author) + "Last-Event-ID: " + cursor + "\r\n");
         seen = co_await again.next_event(20s);
         REQUIRE(seen);
         auto reported = seen->data;
@@ -344,30 +346,30 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
         CHECK_FALSE(has(reported, first)); // already sent
 
         // A user who has signed out receives nothing more.
-        s.author.post("/logout", {{"csrf", s.author.csrf()}});
-        const auto late_event = s.grant_issued_event(missed.back(), s.boris, 6);
-        co_await s.append_event(late_event);
+        school.author.post("/logout", {{"csrf", school.author.csrf()}});
+        const auto late_event = school.grant_issued_event(missed.back(), school.boris, 6);
+        co_await school.append_event(late_event);
         const auto nothing = co_await again.next_event(20s);
         CHECK_FALSE(nothing);
         CHECK(again.ended());
     };
-    s.g.run(watch);
+    school.gateway.run(watch);
 }
 
 TEST_CASE("the grant stream applies its filter, reports rows that stop matching, and batches events")
 {
-    admin_fixture s;
-    const auto page = s.support.get("/admin/grants?state=pending&course=6");
+    admin_fixture school;
+    const auto page = school.support.get("/admin/grants?state=pending&course=6");
     auto watch = [&]() -> async::task<void> {
-        sse_client stream(s.g.executor(), s.g.port());
+        sse_client stream(school.gateway.executor(), school.gateway.port());
         const auto target = stream_url(page);
-        co_await stream.open(target, cookie_header(s.support));
-        const bool follows =
-            co_await testkit::eventually_async(20s, [&] { return s.g.feed().follower_count() == 1; });
+        co_await stream.open(target, cookie_header(school.support));
+        const bool follows = co_await testkit::eventually_async(
+            20s, [&] { return school.gateway.feed().follower_count() == 1; });
         CHECK(follows);
-        const auto open = s.add_grant(s.boris, 6, 501);
-        const auto first = s.grant_issued_event(open, s.boris, 6);
-        co_await s.append_event(first);
+        const auto open = school.add_grant(school.boris, 6, 501);
+        const auto first = school.grant_issued_event(open, school.boris, 6);
+        co_await school.append_event(first);
         auto seen = co_await stream.next_event(20s);
         if (seen && seen->event == "times") // another test's transaction has held the log back for seconds
             seen = co_await stream.next_event(20s);
@@ -377,11 +379,11 @@ TEST_CASE("the grant stream applies its filter, reports rows that stop matching,
 
         std::vector<feed_record> records;
         for (int i = 0; i < 200; ++i)
-            records.push_back(
-                to_feed_record(s.grant_issued_event(base::to_string(base::new_uuid()), s.boris, 6)));
+            records.push_back(to_feed_record(
+                school.grant_issued_event(base::to_string(base::new_uuid()), school.boris, 6)));
         for (auto at = records.begin(); at != records.end(); at += 20) {
             const std::vector<feed_record> some(at, at + 20);
-            co_await s.g.db().transact([&](db::transaction& tx) { append_to_feed(tx, some); });
+            co_await school.gateway.db().transact([&](db::transaction& tx) { append_to_feed(tx, some); });
         }
         std::size_t gone = 0;
         int chunks = 0;
@@ -394,35 +396,37 @@ TEST_CASE("the grant stream applies its filter, reports rows that stop matching,
         CHECK(gone == 200);
         CHECK(chunks < 20);
         stream.close();
-        sse_client anonymous(s.g.executor(), s.g.port());
+        sse_client anonymous(school.gateway.executor(), school.gateway.port());
         const std::string nothing;
         const auto refused = co_await anonymous.open("/admin/grants/stream", nothing);
         CHECK(refused == "HTTP/1.1 302 Found");
-        sse_client other(s.g.executor(), s.g.port());
-        const auto not_hers = co_await other.open("/admin/grants/stream?course=5", cookie_header(s.author));
+        sse_client other(school.gateway.executor(), school.gateway.port());
+        const auto not_hers =
+            co_await other.open("/admin/grants/stream?course=5", cookie_header(school.author));
         CHECK(not_hers == "HTTP/1.1 404 Not Found");
-        sse_client bad(s.g.executor(), s.g.port());
-        const auto bad_cursor = co_await bad.open("/admin/grants/stream?from=7", cookie_header(s.author));
+        sse_client bad(school.gateway.executor(), school.gateway.port());
+        const auto bad_cursor =
+            co_await bad.open("/admin/grants/stream?from=7", cookie_header(school.author));
         CHECK(bad_cursor == "HTTP/1.1 400 Bad Request");
     };
-    s.g.run(watch);
+    school.gateway.run(watch);
 }
 
 TEST_CASE("analytics show enrollment, progress and unwatched videos")
 {
-    admin_fixture s;
+    admin_fixture school;
     testkit::avoid_midnight();
-    s.add_grant(s.anna, 5, 501);
-    s.add_grant(s.boris, 5, 501);
-    s.add_grant(s.boris, 5, 502, "confirmed", "2 days");
-    s.add_grant(s.boris, 5, 504, "failed");
-    s.g.sql(R"(
+    school.add_grant(school.anna, 5, 501);
+    school.add_grant(school.boris, 5, 501);
+    school.add_grant(school.boris, 5, 502, "confirmed", "2 days");
+    school.add_grant(school.boris, 5, 504, "failed");
+    school.gateway.sql(R"(
     insert into fixture.v_enrollments
     values (5, 901, now() - interval '9 days', now() - interval '1 day', now(),
         now(), false), (6, 901, now(), now() - interval '8 days', now(), now(), false);
     insert into fixture.v_lesson_state values (5, 901, 501, true, 3, 3, '{}', now(), now(), now(), false))");
-    s.sign_in();
-    const auto page = s.support.get("/admin/analytics?course=5");
+    school.sign_in();
+    const auto page = school.support.get("/admin/analytics?course=5");
     REQUIRE(page.status == 200);
     CHECK(page.contains("show=enrolled\">2 enrolled</a>"));
     CHECK(page.contains("show=active\">1 active in the last 7 days</a>"));
@@ -430,29 +434,31 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
     CHECK(page.contains("show=passed&amp;lesson=501\">2</a>"));
     CHECK(page.contains("unlocked for 2 people, no views"));
     CHECK(page.contains("2 more lessons that no one has reached yet"));
-    const auto today = s.g.query_value("select to_char(now() at time zone 'UTC', 'YYYY-MM-DD')");
+    const auto today = school.gateway.query_value("select to_char(now() at time zone 'UTC', 'YYYY-MM-DD')");
     CHECK(page.contains("/admin/grants?course=5&amp;day=" + today + "\">2</a>"));
 
     // Anna watches it, twice; asking alone is not watching.
     for (int i = 0; i < 2; ++i) {
-        const auto lesson = s.b.get("/lessons/501?course=5");
+        const auto lesson = school.browser.get("/lessons/501?course=5");
         REQUIRE(
-            s.b.post("/lessons/501/watch", {{"csrf", s.b.csrf()}, {"course", "5"}, {"part", "1"}}).status ==
-            303);
-        const auto asked = s.b.get("/lessons/501?course=5");
-        CHECK(s.g.count_rows("accounts.lesson_views") == (i == 0 ? 0 : 1));
-        const auto from = asked.text.find("/play/");
+            school.browser
+                .post("/lessons/501/watch", {{"csrf", school.browser.csrf()}, {"course", "5"}, {"part", "1"}})
+                .status == 303);
+        const auto response = school.browser.get("/lessons/501?course=5");
+        CHECK(school.gateway.count_rows("accounts.lesson_views") == (i == 0 ? 0 : 1));
+        const auto from = response.text.find("/play/");
         REQUIRE(from != std::string::npos);
-        CHECK(s.b.get(asked.text.substr(from, 70), {{"Sec-Fetch-Dest", "iframe"}}).status == 302);
+        CHECK(
+            school.browser.get(response.text.substr(from, 70), {{"Sec-Fetch-Dest", "iframe"}}).status == 302);
     }
-    CHECK(s.g.query_value("select play_count from accounts.lesson_views where user_id = '" + s.anna + "'") ==
-          "2");
-    CHECK(s.b.get("/profile/export").contains("\"play_count\": 2"));
-    const auto after = s.support.get("/admin/analytics?course=5");
+    CHECK(school.gateway.query_value(
+              "select play_count from accounts.lesson_views where user_id = '" + school.anna + "'") == "2");
+    CHECK(school.browser.get("/profile/export").contains("\"play_count\": 2"));
+    const auto after = school.support.get("/admin/analytics?course=5");
     CHECK_FALSE(after.contains("unlocked for 2 people, no views"));
     CHECK(after.contains("unlocked for 1 person, no views")); // 502
 
-    const auto numbers = s.g.call("GET", "/v1/courses/5/analytics");
+    const auto numbers = school.gateway.call("GET", "/v1/courses/5/analytics");
     REQUIRE(numbers.status == 200);
     CHECK(numbers.at("/enrolled") == "2");
     CHECK(numbers.at("/active") == "1");
@@ -464,25 +470,28 @@ TEST_CASE("analytics show enrollment, progress and unwatched videos")
     CHECK(numbers.at("/days/29/day") == today);
     CHECK(numbers.at("/days/29/grants") == "2");
     CHECK(numbers.at("/days/27/grants") == "1");
-    CHECK(s.g.call("GET", "/v1/courses/7/analytics").error_summary() == "404 course_not_found course_id");
+    CHECK(school.gateway.call("GET", "/v1/courses/7/analytics").error_summary() ==
+          "404 course_not_found course_id");
 
     // The views of an unenrolled student are not counted.
-    REQUIRE(s.b.post("/profile/delete", {{"csrf", s.b.csrf()}, {"email", "anna@example.org"}}).status == 200);
-    CHECK(s.g.count_rows("accounts.lesson_views") == 0);
+    REQUIRE(school.browser
+                .post("/profile/delete", {{"csrf", school.browser.csrf()}, {"email", "anna@example.org"}})
+                .status == 200);
+    CHECK(school.gateway.count_rows("accounts.lesson_views") == 0);
 }
 
 TEST_CASE("analytics name the three lessons at which most students stop, and compare cohorts")
 {
-    admin_fixture s;
+    admin_fixture school;
     // 20 have enrolled: 4 never began, 6 passed the first lesson alone, 7 the second one, 3 the last. Of each the odd ones are gone.
-    s.g.sql(R"(
+    school.gateway.sql(R"(
     delete from fixture.v_enrollments; delete from fixture.v_lesson_state;
     insert into fixture.v_enrollments select 5, 1000 + n, now() - (case when n <= 8 then 10 else 45 end) * interval '1 day',
       now() - (case n % 2 when 1 then 30 else 1 end) * interval '1 day', now(), now(), false from generate_series(1, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 501, true, 3, 3, '{}', now(), now(), now(), false from generate_series(5, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 502, true, 5, 5, '{}', now(), now(), now(), false from generate_series(11, 20) n;
     insert into fixture.v_lesson_state select 5, 1000 + n, 504, true, 2, 2, '{}', now(), now(), now(), false from generate_series(18, 20) n)");
-    const auto page = s.support.get("/admin/analytics?course=5");
+    const auto page = school.support.get("/admin/analytics?course=5");
     const auto place_of = [&](const std::string& lesson, const std::string& figures) {
         return page.text.find("audience=stopped_at:" + lesson + "&amp;course=5\">Stopped here: " + figures);
     };
@@ -490,106 +499,107 @@ TEST_CASE("analytics name the three lessons at which most students stop, and com
     CHECK(place_of("502", "6 of 16 (38%)") < place_of("501", "4 of 20 (20%)"));
     CHECK(place_of("501", "4 of 20 (20%)") != std::string::npos);
     CHECK(page.contains("Inactive for two weeks: 4."));
-    CHECK(
-        s.g.query_value("select string_agg(lesson_id || ':' || n, ' ' order by lesson_id) from ("
-                        "select lesson_id, count(*) as n from accounts.stopped_students(5) group by 1) l") ==
-        "501:4 502:6 504:7");
+    CHECK(school.gateway.query_value(
+              "select string_agg(lesson_id || ':' || n, ' ' order by lesson_id) from ("
+              "select lesson_id, count(*) as n from accounts.stopped_students(5) group by 1) l") ==
+          "501:4 502:6 504:7");
     // The first lesson: everybody, the eight who enrolled in the period, and the twelve of the one before.
     CHECK(page.contains("<td class=\"number\">16 (80%)</td><td class=\"number\">4 (50%)</td>"
                         "<td class=\"number\">12 (100%)</td>"));
 
     // Only those who have an account can be messaged, and support staff message nobody.
     CHECK(page.contains("cannot be messaged: 7."));
-    s.g.sql("update accounts.users set stepik_user_id = 1011 where id = '" + s.anna + "'");
-    CHECK_FALSE(s.support.get("/admin/analytics?course=5").contains("/admin/new-message"));
-    s.g.sql(
+    school.gateway.sql("update accounts.users set stepik_user_id = 1011 where id = '" + school.anna + "'");
+    CHECK_FALSE(school.support.get("/admin/analytics?course=5").contains("/admin/new-message"));
+    school.gateway.sql(
         "insert into accounts.user_roles (user_id, role, course_id) select user_id, role, 5 from accounts.user_roles"
         " where role = 'author' and course_id = 6");
-    CHECK(s.author.get("/admin/analytics?course=5")
+    CHECK(school.author.get("/admin/analytics?course=5")
             .contains("/admin/new-message?audience=stopped_at:504&amp;course=5\">Message (1)"));
 }
 
 TEST_CASE("analytics list the students behind a figure, and CSV exports are safe from formula injection")
 {
-    admin_fixture s;
-    s.g.sql(R"(
+    admin_fixture school;
+    school.gateway.sql(R"(
     delete from fixture.v_enrollments; insert into fixture.v_enrollments select 5, 900 + n, now() - interval
       '9 days', now() - (n || ' days')::interval, now(), now(), false
     from generate_series(0, 119) n;update accounts.users set first_name = '=HYPERLINK("x")'
     where stepik_user_id = 901;
     update fixture.v_structure set lesson_title = '@Hello, world' where lesson_id = 501)");
-    const auto first = s.support.get("/admin/analytics/students?course=5&show=enrolled");
+    const auto first = school.support.get("/admin/analytics/students?course=5&show=enrolled");
     CHECK(first.contains("ID\">900</td>"));
     CHECK(first.contains("anna@example.org"));
     CHECK(first.contains("no account"));
     CHECK_FALSE(first.contains("ID\">1000</td>"));
-    const auto second = s.support.get(href_by_link_text(first, "Next page"));
+    const auto second = school.support.get(href_by_link_text(first, "Next page"));
     CHECK(second.contains("ID\">1000</td>"));
     CHECK(second.contains("ID\">1019</td>"));
     CHECK(href_by_link_text(second, "Next page").empty());
-    const auto active = s.support.get("/admin/analytics/students?course=5&show=active");
+    const auto active = school.support.get("/admin/analytics/students?course=5&show=active");
     CHECK(active.contains("ID\">906</td>"));
     CHECK_FALSE(active.contains("ID\">907</td>"));
-    const auto passed = s.support.get("/admin/analytics/students?course=5&show=passed&lesson=501");
+    const auto passed = school.support.get("/admin/analytics/students?course=5&show=passed&lesson=501");
     CHECK(passed.contains("Passed “@Hello, world”"));
     CHECK(passed.contains("ID\">900</td>"));
     CHECK_FALSE(passed.contains("ID\">901</td>"));
     for (const auto* bad : {"?course=5", "?course=5&show=all", "?course=5&show=passed", "?show=enrolled"})
-        CHECK(s.support.get(std::string("/admin/analytics/students") + bad).status == 400);
+        CHECK(school.support.get(std::string("/admin/analytics/students") + bad).status == 400);
 
-    const auto listed = s.g.call("GET", "/v1/courses/5/students?limit=100");
+    const auto listed = school.gateway.call("GET", "/v1/courses/5/students?limit=100");
     CHECK(listed.at("/students/0/email") == "anna@example.org");
     CHECK(listed.size("/students") == 100);
-    CHECK(s.g.call("GET", "/v1/courses/5/students?cursor=" + listed.at("/next_cursor")).size("/students") ==
-          20);
-    CHECK(s.g.call("GET", "/v1/courses/5/students?show=passed&lesson=501").size("/students") == 1);
+    CHECK(school.gateway.call("GET", "/v1/courses/5/students?cursor=" + listed.at("/next_cursor"))
+              .size("/students") == 20);
+    CHECK(school.gateway.call("GET", "/v1/courses/5/students?show=passed&lesson=501").size("/students") == 1);
 
-    const auto csv = s.support.get("/admin/analytics/students/csv?course=5&show=enrolled");
+    const auto csv = school.support.get("/admin/analytics/students/csv?course=5&show=enrolled");
     CHECK(csv.header("Content-Type") == "text/csv; charset=utf-8");
     CHECK(csv.header("Content-Disposition") == "attachment; filename=\"course-5-enrolled.csv\"");
     CHECK(csv.text.starts_with(
         "\xef\xbb\xbfStepik ID,Email,Name,Joined,Last seen on Stepik\r\n900,anna@example.org,Anna,"));
     CHECK(csv.contains("\r\n901,boris@example.net,\"'=HYPERLINK(\"\"x\"\")\","));
     CHECK(std::count(csv.text.begin(), csv.text.end(), '\n') == 121);
-    const auto lessons = s.support.get("/admin/analytics/csv?course=5&table=lessons");
+    const auto lessons = school.support.get("/admin/analytics/csv?course=5&table=lessons");
     CHECK(lessons.contains("\r\nBasics,\"'@Hello, world\",1,0,0,\r\n"));
-    const auto days = s.support.get("/admin/analytics/csv?course=5&table=days");
+    const auto days = school.support.get("/admin/analytics/csv?course=5&table=days");
     CHECK(std::count(days.text.begin(), days.text.end(), '\n') == 31);
-    CHECK(s.support.get("/admin/analytics/csv?course=5&table=all").status == 400);
+    CHECK(school.support.get("/admin/analytics/csv?course=5&table=all").status == 400);
 
     // Clara's is course 6.
-    CHECK(s.author.get("/admin/analytics").contains("Course 6"));
-    CHECK_FALSE(s.author.get("/admin/analytics").contains("Course 5"));
+    CHECK(school.author.get("/admin/analytics").contains("Course 6"));
+    CHECK_FALSE(school.author.get("/admin/analytics").contains("Course 5"));
     for (const auto* page : {"/admin/analytics?course=5", "/admin/analytics/csv?course=5&table=days",
              "/admin/analytics/students?course=5&show=active",
              "/admin/analytics/students/csv?course=5&show=enrolled"})
-        CHECK(s.author.get(page).status == 404);
+        CHECK(school.author.get(page).status == 404);
 }
 
 TEST_CASE("the audit log shows actor, action, time, reason and IP address, and authors see only their scope")
 {
-    admin_fixture s;
+    admin_fixture school;
     const auto open_lesson = [&](const std::string& user, int course, const std::string& reason) {
-        REQUIRE(s.g.call("POST", "/v1/grants",
-                       R"({"user": ")" + user + R"(", "course": )" + std::to_string(course) +
-                           R"(, "lesson": 501, "reason": ")" + reason + "\"}",
-                       {{"X-Actor", "olga@example.org"}})
+        REQUIRE(school.gateway
+                    .call("POST", "/v1/grants",
+                        R"({"user": ")" + user + R"(", "course": )" + std::to_string(course) +
+                            R"(, "lesson": 501, "reason": ")" + reason + "\"}",
+                        {{"X-Actor", "olga@example.org"}})
                     .status == 202);
     };
     open_lesson("anna@example.org", 5, "solved it <on> paper");
     open_lesson("boris@example.net", 6, "was asked for");
-    const auto shows = [&](browser& b, const std::string& query) {
-        auto page = b.get("/admin/audit-log?" + query);
+    const auto shows = [&](test_browser& browser, const std::string& query) {
+        auto page = browser.get("/admin/audit-log?" + query);
         INFO(query << "\n" << page.text);
         REQUIRE(page.status == 200);
         CHECK(page.contains(">Access revoked manually</option>"));
         page.text.erase(0, page.text.rfind("</select>")); // the filter names every action
         return page;
     };
-    const auto all = shows(s.support, "action=grant");
+    const auto all = shows(school.support, "action=grant");
     CHECK(all.contains("Site administrator (olga@example.org)"));
     CHECK(all.contains(
-        "<td>Access granted manually: lesson “Hello”</td><td><a href=\"/admin/students/" + s.anna));
+        "<td>Access granted manually: lesson “Hello”</td><td><a href=\"/admin/students/" + school.anna));
     CHECK(all.contains("grant.grant"));
     CHECK(all.contains("anna@example.org/course/5/lesson/501"));
     CHECK(all.contains("solved it &lt;on&gt; paper"));
@@ -597,35 +607,36 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
     CHECK(all.contains("&quot;request_id&quot;"));
     CHECK(all.text.find("was asked for") < all.text.find("solved it")); // the newest first
     CHECK_FALSE(all.contains("course.connect"));
-    CHECK(shows(s.support, "person=OLGA").contains("was asked for"));
-    CHECK(shows(s.support, "person=clara").contains("session.start"));
-    CHECK_FALSE(shows(s.support, "person=clara").contains("was asked for"));
-    CHECK(shows(s.support, "target=boris%40example.net").contains("was asked for"));
-    CHECK_FALSE(shows(s.support, "target=boris%40example.net").contains("solved it"));
-    CHECK(shows(s.support, "target=course/6").contains("course.connect"));
-    CHECK_FALSE(shows(s.support, "target=course/6").contains("was asked for")); // that was about Boris
-    CHECK(shows(s.support, "course=6").contains("was asked for"));
-    CHECK_FALSE(shows(s.support, "course=6").contains("solved it"));
-    s.g.sql("update accounts.audit_log set at = '2026-01-02 12:00+00' where reason = 'was asked for'");
-    CHECK(shows(s.support, "from=2026-01-02&to=2026-01-02").contains("was asked for"));
-    CHECK_FALSE(shows(s.support, "from=2026-01-02&to=2026-01-02").contains("solved it"));
-    CHECK(shows(s.support, "to=2026-01-01").contains("No matching activity."));
+    CHECK(shows(school.support, "person=OLGA").contains("was asked for"));
+    CHECK(shows(school.support, "person=clara").contains("session.start"));
+    CHECK_FALSE(shows(school.support, "person=clara").contains("was asked for"));
+    CHECK(shows(school.support, "target=boris%40example.net").contains("was asked for"));
+    CHECK_FALSE(shows(school.support, "target=boris%40example.net").contains("solved it"));
+    CHECK(shows(school.support, "target=course/6").contains("course.connect"));
+    CHECK_FALSE(shows(school.support, "target=course/6").contains("was asked for")); // that was about Boris
+    CHECK(shows(school.support, "course=6").contains("was asked for"));
+    CHECK_FALSE(shows(school.support, "course=6").contains("solved it"));
+    school.gateway.sql(
+        "update accounts.audit_log set at = '2026-01-02 12:00+00' where reason = 'was asked for'");
+    CHECK(shows(school.support, "from=2026-01-02&to=2026-01-02").contains("was asked for"));
+    CHECK_FALSE(shows(school.support, "from=2026-01-02&to=2026-01-02").contains("solved it"));
+    CHECK(shows(school.support, "to=2026-01-01").contains("No matching activity."));
     for (const auto* bad : {"from=x", "before=x", "course=x", "else=1"})
-        CHECK(s.support.get(std::string("/admin/audit-log?") + bad).status == 400);
+        CHECK(school.support.get(std::string("/admin/audit-log?") + bad).status == 400);
 
-    const auto hers = shows(s.author, "");
+    const auto hers = shows(school.author, "");
     CHECK(hers.contains("was asked for"));
     CHECK(hers.contains("session.start")); // her own
     CHECK_FALSE(hers.contains("solved it"));
     CHECK_FALSE(hers.contains("anna@"));
     CHECK_FALSE(hers.contains("dora@"));
     CHECK_FALSE(hers.contains("user.create"));
-    const auto opened = shows(s.author, "action=grant");
+    const auto opened = shows(school.author, "action=grant");
     CHECK_FALSE(opened.contains("127.0.0.1")); // she must not see other users' IP addresses
-    CHECK(shows(s.author, "action=session").contains("127.0.0.1"));
-    CHECK_FALSE(shows(s.author, "person=dora").contains("session.start"));
-    CHECK(s.author.get("/admin/audit-log?course=5").status == 404);
-    const auto csv = s.author.get("/admin/audit-log/csv");
+    CHECK(shows(school.author, "action=session").contains("127.0.0.1"));
+    CHECK_FALSE(shows(school.author, "person=dora").contains("session.start"));
+    CHECK(school.author.get("/admin/audit-log?course=5").status == 404);
+    const auto csv = school.author.get("/admin/audit-log/csv");
     CHECK(csv.text.starts_with(
         "\xef\xbb\xbf"
         "Date and time,Who,Description,Action,Target,Reason,IP address,Old value,New value,Request ID,Recorded by\r\n"));
@@ -633,9 +644,9 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
     CHECK(csv.contains(",grant.grant,boris@example.net/course/6/lesson/501,was asked for,,"));
     CHECK(csv.contains(": lesson “"));
     CHECK_FALSE(csv.contains("anna@"));
-    CHECK(s.support.get("/admin/audit-log/csv?action=grant").contains("127.0.0.1"));
+    CHECK(school.support.get("/admin/audit-log/csv?action=grant").contains("127.0.0.1"));
 
-    s.g.sql(R"(
+    school.gateway.sql(R"(
     insert into accounts.audit_log (actor, request_id, action, target, before, after)
     select 'sign-in/email', 'r', action, 'course/6/' || target, before::jsonb, after::jsonb
     from (select gen_random_uuid() as id) e, lateral (values
@@ -643,46 +654,49 @@ TEST_CASE("the audit log shows actor, action, time, reason and IP address, and a
       ('stream.switch_tips', 'stream/' || id, '{"is_enabled": true}', '{"is_enabled": false}'),
       ('order.refund', 'order/12', null, '{"amount": "500.00", "currency": "RUB"}'),
       ('media.change', 'malformed', '7', '[null, {"lesson_id": []}]')) v (action, target, before, after))");
-    const auto of_modules = shows(s.author, "").text;
+    const auto of_modules = shows(school.author, "").text;
     for (const auto* sentence : {"<td>System</td><td>Event updated: “Gala”. Changed: Venue<",
              "Tips enabled or disabled: “Gala”, now off<", "Refund started: order 12, "})
         CHECK_THAT(of_modules, Catch::Contains(sentence));
 
-    s.g.sql(R"(
+    school.gateway.sql(R"(
     insert into accounts.audit_log (actor, action, target, request_id) select 'environment', 'many.' || n,
       'course/6',
       'r' from generate_series(1, 1100) n)");
-    const auto first = shows(s.author, "action=many");
+    const auto first = shows(school.author, "action=many");
     CHECK(first.contains(">many.1100<"));
     CHECK(first.contains(">many.1051<"));
     CHECK_FALSE(first.contains(">many.1050<"));
-    const auto second = s.author.get(href_by_link_text(first, "Older"));
+    const auto second = school.author.get(href_by_link_text(first, "Older"));
     CHECK(second.contains(">many.1050<"));
     CHECK(second.contains("<option value=\"many\" selected>"));
     CHECK_FALSE(second.contains("<td>was asked for"));
-    const auto file = s.author.get("/admin/audit-log/csv?action=many"); // in several chunks
+    const auto file = school.author.get("/admin/audit-log/csv?action=many"); // in several chunks
     CHECK(std::count(file.text.begin(), file.text.end(), '\n') == 1101);
 
-    s.g.sql(
+    school.gateway.sql(
         "update accounts.audit_log set daemon = 'guest-list', received_at = now() where action = 'many.1100'");
-    CHECK(shows(s.support, "action=many").contains("Recorded by guest-list"));
-    CHECK_FALSE(shows(s.author, "action=many").contains("Recorded by"));
-    CHECK(s.g.call("GET", "/v1/audit-log?daemon=guest-list").pluck("/rows", "action") ==
+    CHECK(shows(school.support, "action=many").contains("Recorded by guest-list"));
+    CHECK_FALSE(shows(school.author, "action=many").contains("Recorded by"));
+    CHECK(school.gateway.call("GET", "/v1/audit-log?daemon=guest-list").pluck("/rows", "action") ==
           std::vector<std::string>{"many.1100"});
 
-    auto reply = s.g.call("GET", "/v1/audit-log?action=many&limit=2");
+    auto reply = school.gateway.call("GET", "/v1/audit-log?action=many&limit=2");
     CHECK(reply.pluck("/rows", "action") == std::vector<std::string>{"many.1100", "many.1099"});
-    reply = s.g.call("GET", "/v1/audit-log?action=many&limit=2&cursor=" + reply.at("/next_cursor"));
+    reply =
+        school.gateway.call("GET", "/v1/audit-log?action=many&limit=2&cursor=" + reply.at("/next_cursor"));
     CHECK(reply.pluck("/rows", "action") == std::vector<std::string>{"many.1098", "many.1097"});
-    reply = s.g.call("GET", "/v1/audit-log?course=5&action=grant");
+    reply = school.gateway.call("GET", "/v1/audit-log?course=5&action=grant");
     CHECK(reply.size("/rows") == 1);
     CHECK(reply.at("/rows/0/reason") == "solved it <on> paper");
     CHECK(reply.at("/rows/0/on_behalf_of") == "olga@example.org");
     CHECK(reply.at("/rows/0/address") == "127.0.0.1");
     CHECK(reply.at("/next_cursor") == "null");
-    CHECK(s.g.call("GET", "/v1/audit-log?from=yesterday").error_summary() == "400 invalid_value from");
-    CHECK(s.g.call("GET", "/v1/audit-log?cursor=x").error_summary() == "400 invalid_value cursor");
-    CHECK(s.g.call("GET", "/v1/audit-log?course=7").error_summary() == "404 course_not_found course");
+    CHECK(school.gateway.call("GET", "/v1/audit-log?from=yesterday").error_summary() ==
+          "400 invalid_value from");
+    CHECK(school.gateway.call("GET", "/v1/audit-log?cursor=x").error_summary() == "400 invalid_value cursor");
+    CHECK(school.gateway.call("GET", "/v1/audit-log?course=7").error_summary() ==
+          "404 course_not_found course");
 }
 
 TEST_CASE("days follow the user's time zone, and CSV cells are always text")

@@ -13,10 +13,10 @@ namespace coursegate::web_gateway::tests {
 
 struct all_routes_fixture : classroom
 {
-    fake_daemon upstream{g.executor()};
+    fake_daemon upstream{gateway.executor()};
     upstream_client listed{
-        g.executor(), all_daemons()}; // the gateway keeps a pointer to it after every_route()
-    second_gateway site{g, gateway_stubs{nullptr, {}, nullptr, all_daemons()}};
+        gateway.executor(), all_daemons()}; // the gateway keeps a pointer to it after every_route()
+    second_gateway site{gateway, gateway_stubs{nullptr, {}, nullptr, all_daemons()}};
 
     std::vector<upstream_daemon> all_daemons() const
     {

@@ -32,12 +32,12 @@ TEST_CASE("a change in another daemon is audited once, with its original time")
 {
     testkit::database database;
     site::actor by;
-    by.who = "user/00000000-0000-0000-0000-00000000000a";
-    by.why = "it rains";
+    by.principal = "user/00000000-0000-0000-0000-00000000000a";
+    by.reason = "it rains";
     by.request_id = "r-1";
     by.traceparent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
     by.address = "203.0.113.7";
-    by.through = "telegram-bot";
+    by.via_daemon = "telegram-bot";
     events::message_context message;
     message.envelope = make_audit_event(database, by);
     message.sender = "coursegate_telegram_bot";
@@ -49,13 +49,13 @@ TEST_CASE("a change in another daemon is audited once, with its original time")
     events::subscriptions subscriptions;
     subscriptions.on<events::audit_entry_created>(
         "web-gateway.audit", "web_gateway.on_audit_entry_created", on_audit_entry_created{pool});
-    const auto* const hears = subscriptions.find("web-gateway.audit", "audit_entry_created", 1);
-    REQUIRE(hears != nullptr);
+    const auto* const subscription = subscriptions.find("web-gateway.audit", "audit_entry_created", 1);
+    REQUIRE(subscription != nullptr);
     auto twice = [&]() -> async::task<void> {
         co_await pool.start();
         // The gateway was killed between its commit and the ack: the message comes again.
         for (int i = 0; i < 2; ++i) {
-            const auto reported = co_await hears->handler(message);
+            const auto reported = co_await subscription->handler(message);
             CHECK(reported.what() == events::verdict::kind::ack);
         }
         co_await pool.stop();
@@ -80,18 +80,18 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     db::pool pool(loop.get_executor(), database.settings_as("web-gateway"));
     testkit::run(loop, [&] { return pool.start(); });
     const on_audit_entry_created handler{pool};
-    events::audit_entry_created e;
-    e.actor = "user/00000000-0000-0000-0000-00000000000a";
-    e.target = "course/5";
-    e.done_at = base::now() + std::chrono::hours(24);
+    events::audit_entry_created event;
+    event.actor = "user/00000000-0000-0000-0000-00000000000a";
+    event.target = "course/5";
+    event.done_at = base::now() + std::chrono::hours(24);
     // The daemon that the row names, or "refused".
     const auto note = [&](const std::optional<std::string>& login, const std::string& source,
-                          const std::string& what) {
-        e.action = what;
+                          const std::string& action) {
+        event.action = action;
         events::message_context message;
-        message.envelope = events::wrap(source, e);
+        message.envelope = events::wrap(source, event);
         message.sender = login;
-        const auto reported = testkit::run(loop, [&] { return handler(e, message); });
+        const auto reported = testkit::run(loop, [&] { return handler(event, message); });
         return reported.what() == events::verdict::kind::dead_letter
                    ? std::string("refused")
                    : std::string(database.query_value(
@@ -100,9 +100,9 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     for (const auto& sender : slices::all()) {
         INFO(sender.service);
         // web-gateway decides by some of these who may come in.
-        for (const auto* what : {"role.assign", "session.start", "identity.link", "password.set",
+        for (const auto* action : {"role.assign", "session.start", "identity.link", "password.set",
                  "user.merge", "sign_in_link.create", "telegram_link.create", "grant.grant", "course.change"})
-            CHECK(note(sender.role(), sender.service, what) == "refused");
+            CHECK(note(sender.role(), sender.service, action) == "refused");
         for (const auto& owner : slices::all())
             for (const auto& subject : owner.audits)
                 CHECK(note(sender.role(), owner.service,
@@ -113,7 +113,7 @@ TEST_CASE("a daemon can audit only its own subjects, and the row names it by its
     CHECK(note("shared", "guest-list", "role.assign") == "refused");
     CHECK(note(std::nullopt, "guest-list", "guest.invite") == "broker");
     CHECK(note(std::nullopt, "nobody", "guest.invite") == "refused");
-    e.via_daemon = "billing";
+    event.via_daemon = "billing";
     CHECK(note("coursegate_guest_list", "guest-list", "guest.invite") == "refused");
     CHECK(database.query_value("select count(*) from accounts.audit_log where at > received_at") == "0");
     testkit::run(loop, [&] { return pool.stop(); });

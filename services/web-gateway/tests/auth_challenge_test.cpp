@@ -35,18 +35,18 @@ TEST_CASE("a sign-in method changes only after a sign-in of the last ten minutes
 
 TEST_CASE("a second factor is required at each sign-in, and every twelve hours in the admin area")
 {
-    auto p = make_auth_state("bot_link", 1min);
-    p.has_factor = true;
-    CHECK(challenge_for_page(p) == auth_challenge::second_factor_code);
-    CHECK(challenge_for_security_change(p, true) == auth_challenge::second_factor_code);
-    CHECK(challenge_for_admin_area(p, true) == auth_challenge::second_factor_code);
-    p.second_factor_verified_at = p.now - 11h;
-    CHECK(challenge_for_page(p) == auth_challenge::none);
-    CHECK(challenge_for_security_change(p, true) == auth_challenge::none);
-    CHECK(challenge_for_admin_area(p, true) == auth_challenge::none);
-    p.second_factor_verified_at = p.now - 12h;
-    CHECK(challenge_for_page(p) == auth_challenge::none);
-    CHECK(challenge_for_admin_area(p, false) == auth_challenge::second_factor_code);
+    auto state = make_auth_state("bot_link", 1min);
+    state.has_factor = true;
+    CHECK(challenge_for_page(state) == auth_challenge::second_factor_code);
+    CHECK(challenge_for_security_change(state, true) == auth_challenge::second_factor_code);
+    CHECK(challenge_for_admin_area(state, true) == auth_challenge::second_factor_code);
+    state.second_factor_verified_at = state.now - 11h;
+    CHECK(challenge_for_page(state) == auth_challenge::none);
+    CHECK(challenge_for_security_change(state, true) == auth_challenge::none);
+    CHECK(challenge_for_admin_area(state, true) == auth_challenge::none);
+    state.second_factor_verified_at = state.now - 12h;
+    CHECK(challenge_for_page(state) == auth_challenge::none);
+    CHECK(challenge_for_admin_area(state, false) == auth_challenge::second_factor_code);
 }
 
 TEST_CASE("admins need a second factor, and so do other staff who sign in with Telegram")

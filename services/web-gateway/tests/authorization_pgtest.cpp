@@ -44,22 +44,23 @@ struct authorization_fixture : classroom
 
     authorization_fixture()
     {
-        g.add_course(6);
+        gateway.add_course(6);
         assign_role(clara, R"({"role": "author", "course_id": 6})");
         assign_role(dora, R"({"role": "support"})");
         assign_role(emil, R"({"role": "admin"})");
-        g.sql("update accounts.users set last_name = 'Geheimnis' where id = '" + anna +
-              "'; update catalog.courses set title = 'Geheimkurs' where course_id = 5");
+        gateway.sql("update accounts.users set last_name = 'Geheimnis' where id = '" + anna +
+                    "'; update catalog.courses set title = 'Geheimkurs' where course_id = 5");
         set_grant(504, "failed");
-        g.sql("update fixture.v_grants set provider_reason = 'geheimer Grund', updated_at = now() where "
-              "state = 'failed'");
+        gateway.sql(
+            "update fixture.v_grants set provider_reason = 'geheimer Grund', updated_at = now() where "
+            "state = 'failed'");
         sign_in();
-        g.sql(R"(
+        gateway.sql(R"(
     insert into accounts.questions (question_id, user_id, course_id, bot)
     select id, id, 5, '' from accounts.users where last_name = 'Geheimnis';
     insert into accounts.question_messages (message_id, question_id, ordinal, is_answer, text)
     select gen_random_uuid(), question_id, n, n = 2, 'Geheimnis' from accounts.questions, generate_series(1, 2) n)");
-        g.sql(R"(
+        gateway.sql(R"(
     insert into tickets.shows (show_id, course_id, title, starts_at, ends_at, time_zone, is_online, is_live, state)
     values ('01900000-0000-7000-8000-000000000035', 5, 'Geheimnis', now() - interval '2 days', now() - interval '1 day',
         'UTC', true, true, 'announced');
@@ -67,18 +68,18 @@ struct authorization_fixture : classroom
     insert into stage.recordings (show_id, state, version) select show_id, 'ready', show_id from tickets.shows;
     insert into catalog.uploads (show_id, course_id, lesson_id, title, file_title)
     select show_id, 5, 504, title, title from tickets.shows)");
-        g.sql(
+        gateway.sql(
             "update fixture.v_enrollments set left_at = now();"
             "insert into accounts.requests (request_id, kind, course_id, lesson_id, user_id, actor, batch_id) values"
             " (gen_random_uuid(), 'revoke', 5, 504, '" +
             anna + "', 'x', gen_random_uuid())");
-        g.sql("insert into accounts.api_keys (key_id, user_id, name, hint, key_hash, scopes) values"
-              " (gen_random_uuid(), '" +
-              anna +
-              "', 'hers', 'cgk_hers', sha256('hers'), '{me}');"
-              "insert into accounts.imports (import_id, user_id, file_name, unused_columns) values"
-              " (gen_random_uuid(), '" +
-              emil + "', 'Geheimnis.csv', '{}')");
+        gateway.sql("insert into accounts.api_keys (key_id, user_id, name, hint, key_hash, scopes) values"
+                    " (gen_random_uuid(), '" +
+                    anna +
+                    "', 'hers', 'cgk_hers', sha256('hers'), '{me}');"
+                    "insert into accounts.imports (import_id, user_id, file_name, unused_columns) values"
+                    " (gen_random_uuid(), '" +
+                    emil + "', 'Geheimnis.csv', '{}')");
     }
 
     static bool leaks_private_data(const page_response& page)
@@ -95,12 +96,12 @@ struct authorization_fixture : classroom
     std::map<std::string, attempt> attempts_by_route()
     {
         const auto session =
-            g.query_value("select session_id from accounts.sessions where user_id = '" + anna + "'");
+            gateway.query_value("select session_id from accounts.sessions where user_id = '" + anna + "'");
         const auto api_key =
-            g.query_value("select key_id from accounts.api_keys where user_id = '" + anna + "'");
-        const auto import = g.query_value("select import_id from accounts.imports");
+            gateway.query_value("select key_id from accounts.api_keys where user_id = '" + anna + "'");
+        const auto import = gateway.query_value("select import_id from accounts.imports");
         const std::string reason = "because";
-        const auto batch = g.query_value("select batch_id from accounts.requests");
+        const auto batch = gateway.query_value("select batch_id from accounts.requests");
         return {
             {"GET /", {"/"}},
             {"GET /healthz", {"/healthz"}},
@@ -209,7 +210,7 @@ struct authorization_fixture : classroom
             {"POST /admin/students/{id}/lessons",
                 {"/admin/students/" + anna + "/lessons", resource_owner::course_5,
                     {{"once", new_idempotency_key()}, {"course", "5"}, {"what", "open"}, {"all", "on"},
-                        {"reason", reason}, {"sure", "on"}}}},
+                        {"reason", reason}, {"confirmed", "on"}}}},
             {"POST /admin/undo/{id}",
                 {"/admin/undo/" + batch, resource_owner::course_5, {{"from", "/admin/students"}}}},
             {"POST /admin/students/{id}/rotate-code",
@@ -252,7 +253,7 @@ struct authorization_fixture : classroom
             {"POST /admin/courses/connect",
                 {"/admin/courses/connect", resource_owner::course_5,
                     {{"course", "5"}, {"client_id", "client"}, {"client_secret", ""}, {"api_key", ""},
-                        {"subscription", ""}, {"sure", "on"}}}},
+                        {"subscription", ""}, {"save_anyway", "on"}}}},
             {"GET /admin/courses/{course_id}", {"/admin/courses/5", resource_owner::course_5}},
             {"POST /admin/courses/{course_id}",
                 {"/admin/courses/5", resource_owner::course_5,
@@ -320,7 +321,8 @@ struct authorization_fixture : classroom
             {"POST /admin/courses/{course_id}/lessons/{lesson_id}/preview",
                 {"/admin/courses/5/lessons/501/preview", resource_owner::course_5}},
             {"POST /admin/courses/{course_id}/lessons/{lesson_id}/playback",
-                {"/admin/courses/5/lessons/501/playback", resource_owner::course_5, {{"witness", "author"}}}},
+                {"/admin/courses/5/lessons/501/playback", resource_owner::course_5,
+                    {{"confirmed_by", "author"}}}},
             {"GET /admin/courses/{course_id}/preview",
                 {"/admin/courses/5/preview", resource_owner::course_5}},
             {"POST /admin/courses/{course_id}/preview",
@@ -385,19 +387,20 @@ struct authorization_fixture : classroom
     }
 };
 
-page_response send_attempt(browser& b, const std::string& route, const attempt& a, const std::string& csrf)
+page_response send_attempt(
+    test_browser& browser, const std::string& route, const attempt& route_attempt, const std::string& csrf)
 {
     if (route.starts_with("GET "))
-        return b.get(a.target);
-    auto form = a.form;
+        return browser.get(route_attempt.target);
+    auto form = route_attempt.form;
     form.insert(form.begin(), {"csrf", csrf});
-    return b.post(a.target, form);
+    return browser.post(route_attempt.target, form);
 }
 
-std::vector<std::string> all_routes(running_gateway& g)
+std::vector<std::string> all_routes(running_gateway& gateway)
 {
     std::vector<std::string> out;
-    for (const auto& r : routes(g.wiring()))
+    for (const auto& r : routes(gateway.wiring()))
         out.push_back(r.method + " " + r.pattern);
     return out;
 }
@@ -406,18 +409,18 @@ std::vector<std::string> all_routes(running_gateway& g)
 
 TEST_CASE("no route exposes or changes another user's data", "[with-all][slow]")
 {
-    authorization_fixture s;
-    const auto attempts = s.attempts_by_route();
-    browser anonymous(s.g);
-    auto boris = s.signed_in_browser("boris@example.net", "222222222");
-    auto clara = s.signed_in_browser("clara@example.net", "333333333");
-    auto dora = s.signed_in_browser("dora@example.net", "444444444");
-    auto emil = s.signed_in_browser("emil@example.net", "555555555");
+    authorization_fixture school;
+    const auto attempts = school.attempts_by_route();
+    test_browser anonymous(school.gateway);
+    auto boris = school.signed_in_browser("boris@example.net", "222222222");
+    auto clara = school.signed_in_browser("clara@example.net", "333333333");
+    auto dora = school.signed_in_browser("dora@example.net", "444444444");
+    auto emil = school.signed_in_browser("emil@example.net", "555555555");
     const auto boris_csrf = boris.csrf();
     const auto clara_csrf = clara.csrf();
     const auto dora_csrf = dora.csrf();
 
-    for (const auto& route : all_routes(s.g)) {
+    for (const auto& route : all_routes(school.gateway)) {
         INFO(route);
         if (is_api_route(route)) {
             const auto method = route.substr(0, route.find(' '));
@@ -435,13 +438,13 @@ TEST_CASE("no route exposes or changes another user's data", "[with-all][slow]")
             FAIL_CHECK("nobody says who may use " + route);
             continue;
         }
-        const auto& a = found->second;
-        if (a.object == resource_owner::open)
+        const auto& route_attempt = found->second;
+        if (route_attempt.object == resource_owner::open)
             continue;
-        const auto before = s.g.database_snapshot();
-        const auto refused = [&](browser& b, const std::string& csrf) {
-            auto page = send_attempt(b, route, a, csrf);
-            for (const auto& field : a.form) // a form comes back with what its sender has typed
+        const auto before = school.gateway.database_snapshot();
+        const auto refused = [&](test_browser& browser, const std::string& csrf) {
+            auto page = send_attempt(browser, route, route_attempt, csrf);
+            for (const auto& field : route_attempt.form) // a form comes back with what its sender has typed
                 if (const auto at = page.text.find("value=\"" + field.second + "\"");
                     at != page.text.npos && page.status == 422)
                     page.text.erase(at, field.second.size() + 8);
@@ -449,21 +452,21 @@ TEST_CASE("no route exposes or changes another user's data", "[with-all][slow]")
             CHECK(page.status < 500);
             CHECK_FALSE(authorization_fixture::leaks_private_data(page));
             // Everybody may download the own part of the log and the own students.
-            s.g.sql("delete from accounts.audit_log where action = 'audit_log.download' "
-                    "or after->>'table' = 'progress'");
-            if (a.object != resource_owner::own)
-                CHECK(s.g.database_snapshot() == before);
+            school.gateway.sql("delete from accounts.audit_log where action = 'audit_log.download' "
+                               "or after->>'table' = 'progress'");
+            if (route_attempt.object != resource_owner::own)
+                CHECK(school.gateway.database_snapshot() == before);
             return page.status;
         };
         CHECK(refused(anonymous, "x") != 200);
-        if (a.object == resource_owner::own)
+        if (route_attempt.object == resource_owner::own)
             continue; // others see themselves there, in the tests of each page
         refused(boris, boris_csrf);
-        if (a.object == resource_owner::annas)
+        if (route_attempt.object == resource_owner::annas)
             refused(clara, clara_csrf);
-        if (a.object == resource_owner::staffs)
+        if (route_attempt.object == resource_owner::staffs)
             continue; // an author is staff; support, below, is rejected where something changes
-        if (a.object == resource_owner::course_5)
+        if (route_attempt.object == resource_owner::course_5)
             refused(clara, clara_csrf); // may come in, and sees her own course there
         // Support is read-only. Viewing the site as a student counts as a read, and is audited.
         if (route.starts_with("POST ") && route != "POST /admin/students/{id}/view-as")
@@ -473,22 +476,25 @@ TEST_CASE("no route exposes or changes another user's data", "[with-all][slow]")
 
 TEST_CASE("requests that were denied to others succeed for an authorized user", "[with-all][slow]")
 {
-    authorization_fixture s;
-    auto emil = s.signed_in_browser("emil@example.net", "555555555");
+    authorization_fixture school;
+    auto emil = school.signed_in_browser("emil@example.net", "555555555");
     const auto emil_csrf = emil.csrf();
-    const auto anna_csrf = s.b.csrf();
-    const auto attempts = s.attempts_by_route();
+    const auto anna_csrf = school.browser.csrf();
+    const auto attempts = school.attempts_by_route();
     // Anna signed up with Stepik and gave no email address: the placeholder address is never shown.
-    s.g.sql("update accounts.users set email = 'stepik-900@no-mail.invalid' where id = '" + s.anna + "'");
-    for (const auto& [route, a] : attempts) {
+    school.gateway.sql(
+        "update accounts.users set email = 'stepik-900@no-mail.invalid' where id = '" + school.anna + "'");
+    for (const auto& [route, route_attempt] : attempts) {
         // The account goes last, with it its session.
-        if (a.object == resource_owner::open || route == "POST /profile/delete" ||
+        if (route_attempt.object == resource_owner::open || route == "POST /profile/delete" ||
             route == "POST /profile/sessions/end")
             continue;
         INFO(route);
-        const bool hers = a.object == resource_owner::annas || a.object == resource_owner::own;
-        s.g.sql("delete from accounts.audit_log where action like '%.download'");
-        const auto page = send_attempt(hers ? s.b : emil, route, a, hers ? anna_csrf : emil_csrf);
+        const bool hers =
+            route_attempt.object == resource_owner::annas || route_attempt.object == resource_owner::own;
+        school.gateway.sql("delete from accounts.audit_log where action like '%.download'");
+        const auto page =
+            send_attempt(hers ? school.browser : emil, route, route_attempt, hers ? anna_csrf : emil_csrf);
         INFO(page.text.substr(0, 300));
         CHECK(page.status < 400);
         if (route.find(" /v1/") == std::string::npos) // programs know it by its domain
@@ -497,8 +503,9 @@ TEST_CASE("requests that were denied to others succeed for an authorized user", 
         // Each download is recorded once; the table of all students, once for each course in it, because an author
         // reads only the audit rows of their own course.
         if (page.header("Content-Disposition").starts_with("attachment"))
-            CHECK(s.g.count_rows("accounts.audit_log where action like '%.download'") ==
-                  (route == "GET /admin/students/csv" ? s.g.count_rows("catalog.v_course_titles") : 1));
+            CHECK(school.gateway.count_rows("accounts.audit_log where action like '%.download'") ==
+                  (route == "GET /admin/students/csv" ? school.gateway.count_rows("catalog.v_course_titles")
+                                                      : 1));
     }
-    CHECK(send_attempt(s.b, "POST", attempts.at("POST /profile/delete"), anna_csrf).status == 200);
+    CHECK(send_attempt(school.browser, "POST", attempts.at("POST /profile/delete"), anna_csrf).status == 200);
 }

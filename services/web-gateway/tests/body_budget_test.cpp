@@ -41,9 +41,9 @@ TEST_CASE("slow senders use only their share of the body budget, and never the r
             admitted += name + " ";
         });
     };
-    const auto until = [&](std::string wanted) -> async::task<void> {
-        co_await testkit::eventually_async(5s, [&] { return admitted.size() >= wanted.size(); });
-        CHECK(admitted == wanted);
+    const auto until = [&](std::string expected) -> async::task<void> {
+        co_await testkit::eventually_async(5s, [&] { return admitted.size() >= expected.size(); });
+        CHECK(admitted == expected);
     };
     auto all = [&]() -> async::task<void> {
         send("a1", "school", 100);

@@ -36,11 +36,11 @@ struct page_response
 
 using fields = std::vector<std::pair<std::string, std::string>>;
 
-class browser
+class test_browser
 {
 public:
     // `port` 0: the gateway's own.
-    explicit browser(running_gateway& gateway_under_test, int port = 0);
+    explicit test_browser(running_gateway& gateway_under_test, int port = 0);
 
     page_response get(const std::string& target, const header_list& headers = {});
     page_response post(const std::string& target, const fields& form, const header_list& headers = {});

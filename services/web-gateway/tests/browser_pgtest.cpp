@@ -14,10 +14,10 @@ namespace {
 
 http::client_settings browser_client_settings()
 {
-    http::client_settings s;
-    s.circuit_after = 1000; // tests cause 5xx on purpose
-    s.connections_per_host = 64;
-    return s;
+    http::client_settings out;
+    out.circuit_after = 1000; // tests cause 5xx on purpose
+    out.connections_per_host = 64;
+    return out;
 }
 
 std::string encode_form(const fields& form)
@@ -51,9 +51,11 @@ std::string page_response::hidden_field(const std::string& name) const
     return text.substr(from, text.find('"', from) - from);
 }
 
-browser::browser(running_gateway& g, int port) : gateway_(g), port_(port == 0 ? g.port() : port) {}
+test_browser::test_browser(running_gateway& gateway_under_test, int port)
+    : gateway_(gateway_under_test), port_(port == 0 ? gateway_under_test.port() : port)
+{}
 
-http::client_request browser::request(const std::string& method, const std::string& target,
+http::client_request test_browser::request(const std::string& method, const std::string& target,
     const std::string& body, const header_list& headers) const
 {
     http::client_request out;
@@ -73,14 +75,14 @@ http::client_request browser::request(const std::string& method, const std::stri
     return out;
 }
 
-page_response browser::send(
+page_response test_browser::send(
     const std::string& method, const std::string& target, const std::string& body, const header_list& headers)
 {
-    const auto wanted = request(method, target, body, headers);
+    const auto outgoing = request(method, target, body, headers);
     page_response out;
     gateway_.run([&]() -> async::task<void> {
         http::client client(gateway_.executor(), browser_client_settings());
-        const auto answered = co_await client.send(wanted);
+        const auto answered = co_await client.send(outgoing);
         if (!answered.has_value())
             throw std::runtime_error(method + " " + target + ": " + answered.error().detail);
         out.status = answered->status;
@@ -99,28 +101,28 @@ page_response browser::send(
     return out;
 }
 
-page_response browser::get(const std::string& target, const header_list& headers)
+page_response test_browser::get(const std::string& target, const header_list& headers)
 {
     return send("GET", target, "", headers);
 }
 
-page_response browser::post(const std::string& target, const fields& form, const header_list& headers)
+page_response test_browser::post(const std::string& target, const fields& form, const header_list& headers)
 {
     header_list all{{"Content-Type", form_type}};
     all.insert(all.end(), headers.begin(), headers.end());
     return send("POST", target, encode_form(form), all);
 }
 
-std::vector<int> browser::post_concurrently(const std::string& target, const fields& form, int count)
+std::vector<int> test_browser::post_concurrently(const std::string& target, const fields& form, int count)
 {
-    const auto wanted = request("POST", target, encode_form(form), {{"Content-Type", form_type}});
+    const auto outgoing = request("POST", target, encode_form(form), {{"Content-Type", form_type}});
     std::vector<int> out(static_cast<std::size_t>(count));
     gateway_.run([&]() -> async::task<void> {
         http::client client(gateway_.executor(), browser_client_settings());
         async::task_group gate(gateway_.executor());
         for (auto& status : out)
             gate.spawn("post", [&]() -> async::task<void> {
-                const auto answered = co_await client.send(wanted);
+                const auto answered = co_await client.send(outgoing);
                 status = answered.has_value() ? answered->status : 0;
             });
         co_await gate.close(false);
@@ -128,15 +130,16 @@ std::vector<int> browser::post_concurrently(const std::string& target, const fie
     return out;
 }
 
-page_response browser::sign_in_by_link(const std::string& user)
+page_response test_browser::sign_in_by_link(const std::string& user)
 {
-    const auto made = gateway_.call("POST", "/v1/sign-in-links", R"({"user": ")" + user + "\"}");
-    REQUIRE(made.status == 201);
-    const auto page = get(made.at("/path"));
+    const auto created = gateway_.call("POST", "/v1/sign-in-links", R"({"user": ")" + user + "\"}");
+    REQUIRE(created.status == 201);
+    const auto page = get(created.at("/path"));
     return post("/login/link", {{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")}});
 }
 
-page_response browser::sign_in(const std::string& email, const std::string& code, const std::string& next)
+page_response test_browser::sign_in(
+    const std::string& email, const std::string& code, const std::string& next)
 {
     if (email.find('\'') == email.npos &&
         gateway_.count_rows(
@@ -151,12 +154,12 @@ page_response browser::sign_in(const std::string& email, const std::string& code
     return post("/login", form);
 }
 
-std::string browser::csrf()
+std::string test_browser::csrf()
 {
     return get("/dashboard").hidden_field("csrf");
 }
 
-std::string browser::token() const
+std::string test_browser::token() const
 {
     const auto found = cookies.find("__Host-session");
     return found == cookies.end() ? std::string() : found->second;
@@ -164,16 +167,17 @@ std::string browser::token() const
 
 struct second_gateway::impl
 {
-    impl(running_gateway& g, const std::vector<extra_route>& extra, const http::server_settings& settings,
-        const gateway_stubs& p)
-        : db(g.executor(), g.settings()),
-          parts(g.executor(), db, g.keys(), g.feed(), base::secret(token), {}, p),
-          inner(g.executor(), p.daemons, p.daemon_timeout),
-          server(g.executor(), settings, build_routes(extra))
+    impl(running_gateway& gateway_under_test, const std::vector<extra_route>& extra,
+        const http::server_settings& settings, const gateway_stubs& stubs)
+        : db(gateway_under_test.executor(), gateway_under_test.settings()),
+          parts(gateway_under_test.executor(), db, gateway_under_test.keys(), gateway_under_test.feed(),
+              base::secret(token), {}, stubs),
+          inner(gateway_under_test.executor(), stubs.daemons, stubs.daemon_timeout),
+          server(gateway_under_test.executor(), settings, build_routes(extra))
     {
-        parts.shared.daemons = g.wiring().daemons;
-        parts.shared.navigation = upstream_navigation(p.daemons);
-        parts.shared.pages_in_app = mini_app_page_patterns(p.daemons);
+        parts.shared.daemons = gateway_under_test.wiring().daemons;
+        parts.shared.navigation = upstream_navigation(stubs.daemons);
+        parts.shared.pages_in_app = mini_app_page_patterns(stubs.daemons);
     }
 
     std::vector<http::route> build_routes(const std::vector<extra_route>& extra)
@@ -190,9 +194,9 @@ struct second_gateway::impl
     http::server server;
 };
 
-second_gateway::second_gateway(running_gateway& g, std::vector<extra_route> extra,
-    const http::server_settings& settings, const gateway_stubs& p)
-    : first_(g), impl_(std::make_unique<impl>(g, extra, settings, p))
+second_gateway::second_gateway(running_gateway& gateway_under_test, std::vector<extra_route> extra,
+    const http::server_settings& settings, const gateway_stubs& stubs)
+    : first_(gateway_under_test), impl_(std::make_unique<impl>(gateway_under_test, extra, settings, stubs))
 {
     first_.run([this]() -> async::task<void> {
         co_await impl_->db.start();
@@ -208,7 +212,9 @@ second_gateway::~second_gateway()
     });
 }
 
-second_gateway::second_gateway(running_gateway& g, const gateway_stubs& p) : second_gateway(g, {}, {}, p) {}
+second_gateway::second_gateway(running_gateway& gateway_under_test, const gateway_stubs& stubs)
+    : second_gateway(gateway_under_test, {}, {}, stubs)
+{}
 
 gateway& second_gateway::wiring()
 {

@@ -17,24 +17,24 @@ namespace coursegate::web_gateway::tests {
 // two to go.
 struct classroom
 {
-    running_gateway g;
+    running_gateway gateway;
     std::string anna;
-    browser b{g};
+    test_browser browser{gateway};
 
     explicit classroom(const std::string& language = "en")
     {
-        g.add_course();
-        const auto made = g.call("POST", "/v1/users",
+        gateway.add_course();
+        const auto created = gateway.call("POST", "/v1/users",
             R"({"email": "anna@example.org", "first_name": "Anna", "boom_code": "123456789", "stepik_user_id": 900,
                 "locale": ")" +
                 language + "\"}");
-        REQUIRE(made.status == 201);
-        anna = made.at("/id");
+        REQUIRE(created.status == 201);
+        anna = created.at("/id");
         add_video(501, "AAAAAAAA");
         add_video(502, "BBBBBBBB");
         add_video(503, "CCCCCCCC");
         add_video(504, "DDDDDDDD");
-        g.sql(R"(
+        gateway.sql(R"(
     insert into fixture.v_enrollments values (5, 900, now() - interval '3 days', null, now() - interval
         '3 minutes', now() - interval '3 days', false);
     insert into fixture.v_lesson_state values
@@ -50,26 +50,28 @@ struct classroom
 
     void add_video(int lesson, const std::string& code)
     {
-        const auto put = g.call("PUT", "/v1/courses/5/lessons/" + std::to_string(lesson) + "/media",
+        const auto put = gateway.call("PUT", "/v1/courses/5/lessons/" + std::to_string(lesson) + "/media",
             R"({"parts": [{"part": 1, "boom_media": ")" + code + R"(", "subscription_code": "S)" + code +
                 "\"}]}");
         REQUIRE(put.status == 200);
-        g.sql("update catalog.subscriptions set kind = 'group' where subscription_code = 'S" + code + "'");
+        gateway.sql(
+            "update catalog.subscriptions set kind = 'group' where subscription_code = 'S" + code + "'");
     }
 
     void set_grant(int lesson, const std::string& state, const std::string& confirmed_at = "null")
     {
         const auto id = std::to_string(lesson);
-        g.sql("delete from fixture.v_grants where lesson_id = " + id +
-              ";"
-              "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, "
-              "state, "
-              "cause, priority, attempts, confirmed_at)"
-              " select gen_random_uuid(), '" +
-              anna + "', 5, " + id + ", subscription_code, '" + state + "', 'on_pass', 'fresh', 1, " +
-              confirmed_at + " from catalog.lesson_media where course_id = 5 and lesson_id = " + id);
+        gateway.sql(
+            "delete from fixture.v_grants where lesson_id = " + id +
+            ";"
+            "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, "
+            "state, "
+            "cause, priority, attempts, confirmed_at)"
+            " select gen_random_uuid(), '" +
+            anna + "', 5, " + id + ", subscription_code, '" + state + "', 'on_pass', 'fresh', 1, " +
+            confirmed_at + " from catalog.lesson_media where course_id = 5 and lesson_id = " + id);
         set_boomstream_code("731904652",
-            g.query_value(
+            gateway.query_value(
                 "select subscription_code from catalog.lesson_media where course_id = 5 and lesson_id = " +
                 id + " order by part limit 1"));
     }
@@ -79,11 +81,13 @@ struct classroom
         const std::string& code, const std::string& subscription, const std::string& video = {})
     {
         const auto buyer = base::to_string(base::new_uuid());
-        const auto box = g.keys().encrypt({"access.buyers", "hash_ciphertext", buyer}, base::secret(code));
-        g.sql("delete from fixture.v_buyer_hashes where subscription_code = '" + subscription +
-              "' and coalesce(boom_media, '') = '" + video +
-              "'; insert into fixture.v_buyer_hashes values ('" + anna + "', '" + subscription + "', '" +
-              buyer + "', '\\x" + base::to_hex(box) + "', nullif('" + video + "', ''))");
+        const auto ciphertext =
+            gateway.keys().encrypt({"access.buyers", "hash_ciphertext", buyer}, base::secret(code));
+        gateway.sql("delete from fixture.v_buyer_hashes where subscription_code = '" + subscription +
+                    "' and coalesce(boom_media, '') = '" + video +
+                    "'; insert into fixture.v_buyer_hashes values ('" + anna + "', '" + subscription +
+                    "', '" + buyer + "', '\\x" + base::to_hex(ciphertext) + "', nullif('" + video +
+                    "', ''))");
     }
 
     // Inserts an API key directly.
@@ -94,9 +98,9 @@ struct classroom
         std::string list;
         for (const auto& s : scopes)
             list += (list.empty() ? "" : ",") + s;
-        g.sql("insert into accounts.api_keys (key_id, user_id, name, hint, key_hash, scopes) values "
-              "(gen_random_uuid(), '" +
-              user + "', 'test', 'cgk_', sha256('" + key + "'), '{" + list + "}')");
+        gateway.sql("insert into accounts.api_keys (key_id, user_id, name, hint, key_hash, scopes) values "
+                    "(gen_random_uuid(), '" +
+                    user + "', 'test', 'cgk_', sha256('" + key + "'), '{" + list + "}')");
         return key;
     }
 
@@ -104,7 +108,7 @@ struct classroom
         const std::string& body = {}, header_list headers = {})
     {
         headers.emplace_back("Authorization", "Bearer " + key);
-        return g.call(method, target, body, headers, false);
+        return gateway.call(method, target, body, headers, false);
     }
 
     // Adds a user. `role` as it is given: R"({"role": "admin"})"; `more` of the account: R"(, "stepik_user_id": 901)".
@@ -112,35 +116,35 @@ struct classroom
     std::string add_member(const std::string& email, const std::string& code, const std::string& role = {},
         const std::string& more = {})
     {
-        const auto id = g.add_user_with_code(email, code, R"(, "locale": "en")" + more);
+        const auto id = gateway.add_user_with_code(email, code, R"(, "locale": "en")" + more);
         if (!role.empty())
             assign_role(id, role);
         return id;
     }
     void assign_role(const std::string& user, const std::string& role)
     {
-        REQUIRE(g.call("PUT", "/v1/users/" + user + "/roles", role).status == 200);
+        REQUIRE(gateway.call("PUT", "/v1/users/" + user + "/roles", role).status == 200);
     }
     // The bot acts for people who have linked Telegram.
     void link_telegram(const std::string& user)
     {
-        g.sql(
+        gateway.sql(
             "update accounts.users set telegram_id = (select coalesce(max(telegram_id), 0) + 7000 from accounts.users),"
             " telegram_verified_at = now() where telegram_verified_at is null and id = '" +
             user + "'");
     }
-    browser signed_in_browser(const std::string& email, const std::string& code)
+    test_browser signed_in_browser(const std::string& email, const std::string& code)
     {
-        browser out(g);
+        test_browser out(gateway);
         REQUIRE(out.sign_in(email, code).status == 303);
         return out;
     }
 
-    void sign_in() { REQUIRE(b.sign_in("anna@example.org", "123456789").status == 303); }
+    void sign_in() { REQUIRE(browser.sign_in("anna@example.org", "123456789").status == 303); }
 
     page_response dashboard()
     {
-        auto page = b.get("/dashboard");
+        auto page = browser.get("/dashboard");
         INFO(page.text);
         REQUIRE(page.status == 200);
         return page;

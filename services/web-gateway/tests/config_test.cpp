@@ -15,15 +15,15 @@ settings valid_settings()
     return {{"ADMIN_API_TOKEN", "0123456789abcdef"}};
 }
 
-settings with_overrides(settings s, const settings& more)
+settings with_overrides(settings values, const settings& more)
 {
-    s.insert(s.end(), more.begin(), more.end());
-    return s;
+    values.insert(values.end(), more.begin(), more.end());
+    return values;
 }
 
-std::string config_errors(const settings& s)
+std::string config_errors(const settings& values)
 {
-    runtime::environment env(s);
+    runtime::environment env(values);
     read_config(env);
     try {
         env.throw_if_errors();
@@ -54,12 +54,12 @@ TEST_CASE("only one setting is required")
 
 TEST_CASE("a course may be given by the environment alone")
 {
-    const auto s = with_overrides(
+    const auto values = with_overrides(
         valid_settings(), {{"STEPIK_COURSE_ID", "247644"}, {"STEPIK_CLIENT_ID", "id"},
                               {"STEPIK_CLIENT_SECRET", "stepik-secret"}, {"BOOMSTREAM_API_KEY", "boom-key"},
                               {"BOOMSTREAM_SUBSCRIPTION", "SBXGROUP"}});
-    CHECK(config_errors(s).empty());
-    runtime::environment env(s);
+    CHECK(config_errors(values).empty());
+    runtime::environment env(values);
     const auto cfg = read_config(env);
     REQUIRE(cfg.environment_course);
     CHECK(cfg.environment_course->id == 247644);
@@ -174,14 +174,14 @@ TEST_CASE("a sign-in method is enabled by its settings, and incomplete settings 
         CHECK(providers.telegram_widget_url == "https://telegram.org");
         CHECK(providers.telegram_frame_url == "https://oauth.telegram.org");
     }
-    const auto s = with_overrides(valid_settings(),
+    const auto values = with_overrides(valid_settings(),
         {{"APP_URL", "https://watch.example.org/"}, {"GOOGLE_CLIENT_ID", "google"},
             {"GOOGLE_CLIENT_SECRET", "google-secret"}, {"TELEGRAM_LOGIN_CLIENT_ID", "123456"},
             {"TELEGRAM_LOGIN_CLIENT_SECRET", "telegram-secret"},
             {"TELEGRAM_LOGIN_ISSUER", "http://127.0.0.1:9"}, {"STEPIK_LOGIN_CLIENT_ID", "stepik"},
             {"STEPIK_LOGIN_CLIENT_SECRET", "stepik-secret"}});
-    CHECK(config_errors(s).empty());
-    runtime::environment env(s);
+    CHECK(config_errors(values).empty());
+    runtime::environment env(values);
     const auto providers = read_config(env).providers;
     CHECK(providers.site == "https://watch.example.org");
     REQUIRE(providers.google);
@@ -214,10 +214,10 @@ TEST_CASE("password sign-in needs a mail server, and incomplete settings are rej
     runtime::environment none(valid_settings());
     CHECK_FALSE(read_config(none).mail);
     const settings site{{"APP_URL", "https://watch.example.org"}};
-    const auto s = with_overrides(with_overrides(valid_settings(), site),
+    const auto values = with_overrides(with_overrides(valid_settings(), site),
         {{"SMTP_URL", "smtps://user:hush-hush@mail.example.org"}, {"MAIL_FROM", "site@example.org"}});
-    CHECK(config_errors(s).empty());
-    runtime::environment env(s);
+    CHECK(config_errors(values).empty());
+    runtime::environment env(values);
     const auto cfg = read_config(env);
     REQUIRE(cfg.mail);
     CHECK(cfg.mail->url == base::secret("smtps://user:hush-hush@mail.example.org"));
@@ -230,7 +230,7 @@ TEST_CASE("password sign-in needs a mail server, and incomplete settings are rej
     for (const auto* name : {"SMTP_URL", "MAIL_FROM", "APP_URL"})
         CHECK(mentions(half, name));
     CHECK_FALSE(mentions(half, "hush-hush"));
-    CHECK(mentions(config_errors(with_overrides(s, {{"MAIL_FROM", "nobody"}})), "MAIL_FROM"));
+    CHECK(mentions(config_errors(with_overrides(values, {{"MAIL_FROM", "nobody"}})), "MAIL_FROM"));
 }
 
 TEST_CASE("each daemon has its own token, or two during rotation")

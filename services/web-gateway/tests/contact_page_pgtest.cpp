@@ -20,14 +20,14 @@ struct contact_fixture : classroom
     std::string felix_id =
         add_member("felix@example.net", "666666666", R"({"role": "author", "course_id": 6})");
     std::string nina = add_member("nina@example.org", "777777777", {}, R"(, "first_name": "Nina")");
-    browser clara = signed_in_browser("clara@example.net", "333333333");
-    browser felix = signed_in_browser("felix@example.net", "666666666");
+    test_browser clara = signed_in_browser("clara@example.net", "333333333");
+    test_browser felix = signed_in_browser("felix@example.net", "666666666");
 
     // One seller, product, event, package, channel, design, exam and broadcast of each course share one ID.
     contact_fixture()
     {
-        g.add_course(6);
-        g.sql(R"(
+        gateway.add_course(6);
+        gateway.sql(R"(
     update catalog.courses set title = 'Rival course' where course_id = 6;
     create table fixture.shops as select gen_random_uuid() as id, c::bigint as course, title
       from (values (5, 'Own thing'), (6, 'Rival thing')) s (c, title);
@@ -57,7 +57,7 @@ struct contact_fixture : classroom
     void add(const std::string& person, int course, std::string statement)
     {
         statement = std::regex_replace(statement, std::regex(":person"), "'" + person + "'::uuid");
-        g.sql(std::regex_replace(statement, std::regex(":shop"),
+        gateway.sql(std::regex_replace(statement, std::regex(":shop"),
             "(select * from fixture.shops where course = " + std::to_string(course) + ") s"));
     }
     // `values`: currency, total, state and granted_free_by.
@@ -104,7 +104,7 @@ struct contact_fixture : classroom
     }
 
     static std::string page_of(const std::string& person) { return "/admin/students/" + person; }
-    static fields note_form(browser& by, const std::string& course, const std::string& text)
+    static fields note_form(test_browser& by, const std::string& course, const std::string& text)
     {
         return {{"csrf", by.csrf()}, {"once", base::to_string(base::new_uuid())}, {"course", course},
             {"text", text}};
@@ -124,39 +124,39 @@ std::set<std::string> sections_of(const page_response& page)
 
 TEST_CASE("closing a course names the paid orders that it blocks", "[contacts][with-all]")
 {
-    contact_fixture c;
-    c.add_order(c.anna, 5, "('RUB', 100000, 'paid', null)");
-    c.add_order(c.anna, 5, "('RUB', 0, 'paid', null)");
-    c.add_order(c.anna, 6, "('RUB', 100000, 'paid', null)");
-    c.g.sql(
+    contact_fixture school;
+    school.add_order(school.anna, 5, "('RUB', 100000, 'paid', null)");
+    school.add_order(school.anna, 5, "('RUB', 0, 'paid', null)");
+    school.add_order(school.anna, 6, "('RUB', 100000, 'paid', null)");
+    school.gateway.sql(
         "insert into fixture.v_entitlements (slice, user_id, course_id, since, source)"
         " select 'billing', user_id, course, now(), order_id from billing.orders join fixture.shops on id = seller_id");
-    const auto order =
-        c.g.query_value("select order_id from billing.orders where title = 'Own thing' and total > 0");
-    const auto page = c.clara.get(c.page_of(c.anna) + "/courses/5/closure");
+    const auto order = school.gateway.query_value(
+        "select order_id from billing.orders where title = 'Own thing' and total > 0");
+    const auto page = school.clara.get(school.page_of(school.anna) + "/courses/5/closure");
     CHECK((page.contains(order + "#refund\">Refund ") && !page.contains("Rival")));
-    CHECK(c.g.call("GET", "/v1/users/" + c.anna + "/courses/5/closure").at("/paid_orders") ==
+    CHECK(school.gateway.call("GET", "/v1/users/" + school.anna + "/courses/5/closure").at("/paid_orders") ==
           "[\"" + order + "\"]");
 }
 
 TEST_CASE("authors and members read only their own sections of a shared contact", "[contacts][with-all]")
 {
-    contact_fixture c;
-    c.add_everything(5);
-    c.add_everything(6);
-    c.g.sql("update accounts.users set phone = '79161234567' where stepik_user_id = 900");
+    contact_fixture school;
+    school.add_everything(5);
+    school.add_everything(6);
+    school.gateway.sql("update accounts.users set phone = '79161234567' where stepik_user_id = 900");
     std::set<std::string> all_kinds;
     for (const auto& kind : slices::row_kinds("accounts.v_contact_activity"))
         all_kinds.insert(kind.name);
-    const auto path = c.page_of(c.anna);
+    const auto path = school.page_of(school.anna);
 
-    const auto own = c.clara.get(path);
+    const auto own = school.clara.get(path);
     CHECK(sections_of(own) == all_kinds);
     CHECK((own.contains("Own thing noted") && own.contains("79161234567") && own.contains("progress-map")));
     CHECK(own.contains("<strong>1,000\u00a0₽</strong>"));
     CHECK_FALSE(own.contains("Rival"));
 
-    const auto rival = c.felix.get(path);
+    const auto rival = school.felix.get(path);
     CHECK(sections_of(rival) == all_kinds);
     CHECK((rival.contains("Rival thing noted") && rival.contains("<strong>1,000\u00a0₽</strong>")));
     for (const auto* hidden :
@@ -166,13 +166,14 @@ TEST_CASE("authors and members read only their own sections of a shared contact"
     const std::map<std::string, std::set<std::string>> by_right{
         {"students", {"certificate", "exam", "message", "question", "ticket"}}, {"homework", {"homework"}},
         {"sales", {"channel", "order", "waitlist"}}, {"free_access", {"guest"}}};
-    const auto olga = c.add_member("olga@example.net", "444444444");
-    auto member = c.signed_in_browser("olga@example.net", "444444444");
+    const auto olga = school.add_member("olga@example.net", "444444444");
+    auto member = school.signed_in_browser("olga@example.net", "444444444");
     for (const auto r : slices::grantable_rights) {
         const std::string held(slices::to_string(r));
         CAPTURE(held);
-        c.g.sql("delete from accounts.team_members; insert into accounts.team_members values (5, '" + olga +
-                "', '{" + held + "}')");
+        school.gateway.sql(
+            "delete from accounts.team_members; insert into accounts.team_members values (5, '" + olga +
+            "', '{" + held + "}')");
         const auto page = member.get(path);
         CHECK(page.status == (by_right.contains(held) ? 200 : 404));
         CHECK(sections_of(page) == (by_right.contains(held) ? by_right.at(held) : std::set<std::string>()));
@@ -180,18 +181,18 @@ TEST_CASE("authors and members read only their own sections of a shared contact"
         for (const auto* of_students : {"Own thing noted", "79161234567", "progress-map", "/notes"})
             CHECK(page.contains(of_students) == (held == "students"));
         CHECK_FALSE(page.contains("Rival"));
-        CHECK(member.get(c.page_of(c.nina)).status == 404);
+        CHECK(member.get(school.page_of(school.nina)).status == 404);
     }
 
     // The Orders page needs `sales` in all courses of the seller.
-    c.g.sql(
+    school.gateway.sql(
         "update accounts.team_members set permissions = '{sales}';"
         "insert into billing.seller_courses (course_id, seller_id) select 7, id from fixture.shops where course = 5");
     CHECK(sections_of(member.get(path)) == std::set<std::string>{"channel"});
 
     // Support staff may open no page of orders, homework, guests or gifts.
-    c.add_member("dora@example.net", "555555555", R"({"role": "support"})");
-    const auto read_only = c.signed_in_browser("dora@example.net", "555555555").get(path);
+    school.add_member("dora@example.net", "555555555", R"({"role": "support"})");
+    const auto read_only = school.signed_in_browser("dora@example.net", "555555555").get(path);
     CHECK(sections_of(read_only) ==
           std::set<std::string>{"certificate", "channel", "exam", "message", "question", "ticket"});
     CHECK_FALSE(read_only.contains("/notes"));
@@ -200,71 +201,73 @@ TEST_CASE("authors and members read only their own sections of a shared contact"
 TEST_CASE("a person's own action makes a contact, and gives the author no power over the account",
     "[contacts][with-all]")
 {
-    contact_fixture c;
-    const auto path = c.page_of(c.nina);
-    c.add_order(c.nina, 5, "('RUB', 0, 'paid', 'user/x')");
-    c.add_ticket(c.nina, 5, c.nina);
-    c.add(c.nina, 5, R"(
+    contact_fixture school;
+    const auto path = school.page_of(school.nina);
+    school.add_order(school.nina, 5, "('RUB', 0, 'paid', 'user/x')");
+    school.add_ticket(school.nina, 5, school.nina);
+    school.add(school.nina, 5, R"(
     insert into tickets.scans (scan_id, entrance_id, ticket_id, is_admitted, scanned_at) select id, id, ticket_id, true, now() from :shop, tickets.tickets;
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause, priority, attempts, entitled_by)
       values (gen_random_uuid(), :person, 5, 501, 'SAAAAAAAA', 'confirmed', 'entitled', 'fresh', 1, 'billing'))");
-    CHECK(c.clara.get(path).status == 404);
-    const auto unlocks = c.clara.get("/admin/grants");
+    CHECK(school.clara.get(path).status == 404);
+    const auto unlocks = school.clara.get("/admin/grants");
     CHECK((unlocks.contains("nina@example.org") && !unlocks.contains("Nina") && !unlocks.contains(path)));
-    CHECK(unlocks.contains(c.page_of(c.anna) + "\">Anna<"));
-    c.g.sql("update accounts.users set last_name = 'Secret' where id = '" + c.nina + "'");
-    CHECK_FALSE(c.clara.get("/admin/grants?student=Secret").contains("nina@example.org"));
-    c.g.sql("update accounts.users set last_name = '' where id = '" + c.nina + "'");
+    CHECK(unlocks.contains(school.page_of(school.anna) + "\">Anna<"));
+    school.gateway.sql("update accounts.users set last_name = 'Secret' where id = '" + school.nina + "'");
+    CHECK_FALSE(school.clara.get("/admin/grants?student=Secret").contains("nina@example.org"));
+    school.gateway.sql("update accounts.users set last_name = '' where id = '" + school.nina + "'");
 
     SECTION("watching the gift")
     {
-        c.add(c.nina, 5,
+        school.add(school.nina, 5,
             "insert into accounts.lesson_views (course_id, lesson_id, user_id) values (5, 501, :person)");
     }
     SECTION("an unpaid order")
     {
-        c.add_order(c.nina, 5, "('RUB', 100, 'open', null)");
+        school.add_order(school.nina, 5, "('RUB', 100, 'open', null)");
     }
     SECTION("an accepted transfer")
     {
-        c.add_ticket(c.nina, 5, c.anna);
+        school.add_ticket(school.nina, 5, school.anna);
     }
     SECTION("joining a channel")
     {
-        c.join_channel(c.nina, 5);
+        school.join_channel(school.nina, 5);
     }
 
-    const auto page = c.clara.get(path);
+    const auto page = school.clara.get(path);
     CHECK(page.status == 200);
     CHECK(page.contains("attended in person"));
-    CHECK(c.clara.get("/admin/grants").contains(path + "\">Nina<"));
-    CHECK(c.felix.get(path).status == 404);
-    const auto csrf = c.clara.csrf(), once = base::to_string(base::new_uuid());
-    const auto before = c.g.database_snapshot();
-    CHECK(c.clara.post(path + "/sign-in-link", {{"csrf", csrf}, {"once", once}}).status == 403);
+    CHECK(school.clara.get("/admin/grants").contains(path + "\">Nina<"));
+    CHECK(school.felix.get(path).status == 404);
+    const auto csrf = school.clara.csrf(), once = base::to_string(base::new_uuid());
+    const auto before = school.gateway.database_snapshot();
+    CHECK(school.clara.post(path + "/sign-in-link", {{"csrf", csrf}, {"once", once}}).status == 403);
     CHECK(
-        c.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", once}, {"reason", "x"}}).status == 403);
-    CHECK(c.clara.post(path + "/account", {{"csrf", csrf}, {"email", "mine@example.net"}, {"reason", "x"}})
-              .status == 403);
-    CHECK(c.clara
-              .post(c.page_of(c.anna) + "/merge",
-                  {{"csrf", csrf}, {"once", once}, {"from", c.nina}, {"reason", "x"}})
+        school.clara.post(path + "/rotate-code", {{"csrf", csrf}, {"once", once}, {"reason", "x"}}).status ==
+        403);
+    CHECK(
+        school.clara.post(path + "/account", {{"csrf", csrf}, {"email", "mine@example.net"}, {"reason", "x"}})
+            .status == 403);
+    CHECK(school.clara
+              .post(school.page_of(school.anna) + "/merge",
+                  {{"csrf", csrf}, {"once", once}, {"from", school.nina}, {"reason", "x"}})
               .status >= 400);
-    CHECK(c.g.database_snapshot() == before);
+    CHECK(school.gateway.database_snapshot() == before);
 }
 
 TEST_CASE("the total paid is net of refunds, for each currency", "[contacts][with-all]")
 {
-    contact_fixture c;
-    c.add_order(c.nina, 5,
+    contact_fixture school;
+    school.add_order(school.nina, 5,
         "('RUB', 500000, 'paid', null), ('RUB', 90000, 'refunded', null), ('RUB', 700, 'open', null), ('XTR', 250, 'paid', null),"
         " ('EUR', 0, 'paid', null), ('RUB', 0, 'paid', 'user/x')");
-    c.g.sql(R"(
+    school.gateway.sql(R"(
     insert into billing.payments (payment_id, order_id, account_id, currency, amount, state, provider_idempotency_key)
       select order_id, order_id, seller_id, currency, total, 'succeeded', order_id from billing.orders where total > 1000;
     insert into billing.refunds (refund_id, payment_id, amount, decided_by, reason, provider_idempotency_key)
       select payment_id, payment_id, least(amount, 100000), 'user/x', '', payment_id from billing.payments)");
-    const auto page = c.clara.get(c.page_of(c.nina));
+    const auto page = school.clara.get(school.page_of(school.nina));
     CHECK(page.contains("<strong>4,000\u00a0₽ + 250\u00a0★</strong>"));
     CHECK((page.contains("partially refunded") && page.contains("Show older")));
     CHECK_FALSE((page.contains("Stepik ID") || page.contains("View as this student")));
@@ -272,52 +275,57 @@ TEST_CASE("the total paid is net of refunds, for each currency", "[contacts][wit
 
 TEST_CASE("notes are audited, exported, merged and erased", "[contacts][with-all]")
 {
-    contact_fixture c;
-    c.join_channel(c.anna, 6);
-    const auto path = c.page_of(c.anna);
-    const auto form = c.note_form(c.clara, "5", "Prefers <b>calls");
+    contact_fixture school;
+    school.join_channel(school.anna, 6);
+    const auto path = school.page_of(school.anna);
+    const auto form = school.note_form(school.clara, "5", "Prefers <b>calls");
     for (int i = 0; i < 2; ++i) // sent twice
-        CHECK(c.clara.post(path + "/notes", form).status == 303);
+        CHECK(school.clara.post(path + "/notes", form).status == 303);
     CHECK(
-        c.g.count_rows(
+        school.gateway.count_rows(
             "accounts.audit_log where action = 'contact_note.add' and course_id = 5 and after::text !~ 'calls'") ==
         1);
-    CHECK(c.clara.get(path).contains("Prefers &lt;b&gt;calls"));
-    CHECK_FALSE((c.felix.get(path).contains("Prefers") || c.felix.get(path).contains("Note added")));
+    CHECK(school.clara.get(path).contains("Prefers &lt;b&gt;calls"));
+    CHECK_FALSE(
+        (school.felix.get(path).contains("Prefers") || school.felix.get(path).contains("Note added")));
 
     const auto removal = path + "/notes/" + form[1].second + "/delete";
-    const auto before = c.g.database_snapshot();
-    CHECK(c.felix.post(path + "/notes", c.note_form(c.felix, "5", "x")).status != 303);
-    CHECK(c.felix.post(c.page_of(c.nina) + "/notes", c.note_form(c.felix, "6", "x")).status == 404);
-    c.felix.post(removal, {{"csrf", c.felix.csrf()}});
-    CHECK(c.clara.post(path + "/notes", c.note_form(c.clara, "5", " ")).status == 422);
-    const auto too_long = c.clara.post(path + "/notes", c.note_form(c.clara, "5", std::string(2001, 'x')));
+    const auto before = school.gateway.database_snapshot();
+    CHECK(school.felix.post(path + "/notes", school.note_form(school.felix, "5", "x")).status != 303);
+    CHECK(school.felix.post(school.page_of(school.nina) + "/notes", school.note_form(school.felix, "6", "x"))
+              .status == 404);
+    school.felix.post(removal, {{"csrf", school.felix.csrf()}});
+    CHECK(school.clara.post(path + "/notes", school.note_form(school.clara, "5", " ")).status == 422);
+    const auto too_long =
+        school.clara.post(path + "/notes", school.note_form(school.clara, "5", std::string(2001, 'x')));
     CHECK((too_long.status == 422 && too_long.contains(std::string(2001, 'x'))));
-    CHECK(c.g.database_snapshot() == before);
+    CHECK(school.gateway.database_snapshot() == before);
 
-    CHECK(c.clara.post(removal, {{"csrf", c.clara.csrf()}}).status == 303);
-    CHECK(c.g.last_audit().at("/action") == "contact_note.delete");
-    CHECK(c.g.count_rows("accounts.contact_notes") == 0);
+    CHECK(school.clara.post(removal, {{"csrf", school.clara.csrf()}}).status == 303);
+    CHECK(school.gateway.last_audit().at("/action") == "contact_note.delete");
+    CHECK(school.gateway.count_rows("accounts.contact_notes") == 0);
 
-    c.add(c.anna, 5,
+    school.add(school.anna, 5,
         "insert into accounts.contact_notes (note_id, user_id, course_id, text) select gen_random_uuid(), :person, 5, 'Old' from generate_series(1, 100)");
-    CHECK(c.clara.post(path + "/notes", c.note_form(c.clara, "5", "x")).contains("up to 100 notes"));
-    CHECK(c.felix.post(path + "/notes", c.note_form(c.felix, "6", "Pays late")).status == 303);
+    CHECK(school.clara.post(path + "/notes", school.note_form(school.clara, "5", "x"))
+            .contains("up to 100 notes"));
+    CHECK(school.felix.post(path + "/notes", school.note_form(school.felix, "6", "Pays late")).status == 303);
 
-    c.sign_in();
-    CHECK(c.b.get("/profile/export").contains("Pays late"));
-    c.g.sql("update accounts.sessions set delegated_by = 'user/" + c.clara_id + "' where user_id = '" +
-            c.anna + "'");
-    const auto by_clara = c.b.get("/profile/export");
+    school.sign_in();
+    CHECK(school.browser.get("/profile/export").contains("Pays late"));
+    school.gateway.sql("update accounts.sessions set delegated_by = 'user/" + school.clara_id +
+                       "' where user_id = '" + school.anna + "'");
+    const auto by_clara = school.browser.get("/profile/export");
     CHECK((by_clara.contains("staff_notes") && !by_clara.contains("Pays late")));
 
-    REQUIRE(c.g.call("POST", "/v1/users/" + c.nina + "/merge",
-                   R"({"from": "anna@example.org", "dry_run": false, "reason": "x"})")
+    REQUIRE(school.gateway
+                .call("POST", "/v1/users/" + school.nina + "/merge",
+                    R"({"from": "anna@example.org", "dry_run": false, "reason": "x"})")
                 .status == 200);
-    CHECK(c.g.count_rows("accounts.contact_notes where user_id = '" + c.nina + "'") == 101);
-    browser nina(c.g);
-    REQUIRE(nina.sign_in_by_link(c.nina).status == 303);
+    CHECK(school.gateway.count_rows("accounts.contact_notes where user_id = '" + school.nina + "'") == 101);
+    test_browser nina(school.gateway);
+    REQUIRE(nina.sign_in_by_link(school.nina).status == 303);
     REQUIRE(
         nina.post("/profile/delete", {{"csrf", nina.csrf()}, {"email", "nina@example.org"}}).status == 200);
-    CHECK(c.g.count_rows("accounts.contact_notes") == 0);
+    CHECK(school.gateway.count_rows("accounts.contact_notes") == 0);
 }

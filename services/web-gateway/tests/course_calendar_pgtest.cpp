@@ -13,11 +13,11 @@ namespace {
 struct dated_classroom : classroom
 {
     std::string olga = add_member("olga@example.org", "323456789", R"({"role": "author", "course_id": 5})");
-    browser author = signed_in_browser("olga@example.org", "323456789");
+    test_browser author = signed_in_browser("olga@example.org", "323456789");
 
     dated_classroom()
     {
-        g.sql(R"(update accounts.users set locale = 'en',
+        gateway.sql(R"(update accounts.users set locale = 'en',
             time_zone = case email when 'olga@example.org' then 'Europe/Berlin' else 'Asia/Tokyo' end)");
     }
 
@@ -30,14 +30,14 @@ struct dated_classroom : classroom
     }
     std::string stored_dates(int course_id = 5)
     {
-        return g.query_value(
+        return gateway.query_value(
             "select coalesce(string_agg(scope_id || to_char(not_before at time zone 'UTC', ' MM-DD HH24'), ', '"
             " order by scope_id), '') from catalog.unlock_dates where course_id = " +
             std::to_string(course_id));
     }
     reply explain(int lesson_id)
     {
-        return g.call(
+        return gateway.call(
             "GET", "/v1/access-explanation?lang=en&user=" + anna + "&lesson=" + std::to_string(lesson_id));
     }
 };
@@ -46,68 +46,69 @@ struct dated_classroom : classroom
 
 TEST_CASE("an author dates one module each week, and students read the date in their time zone")
 {
-    dated_classroom c;
-    CHECK(c.submit("save", "course", "2037-03-29T02:30", "7").contains("daylight saving time"));
-    CHECK(c.submit("save", "course", "2037-03-23T09:00", "0").status == 422);
-    const auto preview = c.submit("look", "course", "2037-03-23T09:00", "7");
+    dated_classroom school;
+    CHECK(school.submit("save", "course", "2037-03-29T02:30", "7").contains("daylight saving time"));
+    CHECK(school.submit("save", "course", "2037-03-23T09:00", "0").status == 422);
+    const auto preview = school.submit("look", "course", "2037-03-23T09:00", "7");
     CHECK(preview.contains("30 March 2037 at 09:00"));
     CHECK(preview.contains("ignore these dates"));
     CHECK_FALSE(preview.contains("have already passed"));
-    const auto mistyped = c.submit("look", "course", "2025-03-23T09:00", "7");
+    const auto mistyped = school.submit("look", "course", "2025-03-23T09:00", "7");
     CHECK((mistyped.contains("have already passed") && mistyped.contains(">in the past<")));
-    CHECK(c.stored_dates().empty());
-    REQUIRE(c.submit("save", "course", "2037-03-23T09:00", "7").status == 303);
-    CHECK(c.stored_dates() == "50 03-23 08, 51 03-30 07"); // the clocks go forward in between
-    CHECK(c.g.last_audit().at("/action") == "course.unlock_dates");
-    const fields rule{
-        {"csrf", c.author.csrf()}, {"step", "look"}, {"place", "course"}, {"rule", "always"}, {"days", ""}};
-    CHECK(c.author.post("/admin/courses/5/rules", rule).contains("unlock date are not counted here"));
+    CHECK(school.stored_dates().empty());
+    REQUIRE(school.submit("save", "course", "2037-03-23T09:00", "7").status == 303);
+    CHECK(school.stored_dates() == "50 03-23 08, 51 03-30 07"); // the clocks go forward in between
+    CHECK(school.gateway.last_audit().at("/action") == "course.unlock_dates");
+    const fields rule{{"csrf", school.author.csrf()}, {"step", "look"}, {"place", "course"},
+        {"rule", "always"}, {"days", ""}};
+    CHECK(school.author.post("/admin/courses/5/rules", rule).contains("unlock date are not counted here"));
 
-    CHECK(c.explain(501).at("/stage") == "open");
-    CHECK(has(c.explain(504).at("/student/sentence"), "will not unlock before 30 March 2037 at 16:00"));
-    c.sign_in();
-    CHECK(c.b.get("/dashboard").contains("will not unlock before 30 March 2037 at 16:00"));
-    c.g.sql("update fixture.v_lesson_state set passed = true where lesson_id = 504");
-    CHECK(c.explain(504).at("/stage") == "scheduled");
-    CHECK(c.explain(504).at("/trail/unlock_not_before") == "2037-03-30T07:00:00.000000Z");
-    const auto waiting = c.b.get("/lessons/504");
+    CHECK(school.explain(501).at("/stage") == "open");
+    CHECK(has(school.explain(504).at("/student/sentence"), "will not unlock before 30 March 2037 at 16:00"));
+    school.sign_in();
+    CHECK(school.browser.get("/dashboard").contains("will not unlock before 30 March 2037 at 16:00"));
+    school.gateway.sql("update fixture.v_lesson_state set passed = true where lesson_id = 504");
+    CHECK(school.explain(504).at("/stage") == "scheduled");
+    CHECK(school.explain(504).at("/trail/unlock_not_before") == "2037-03-30T07:00:00.000000Z");
+    const auto waiting = school.browser.get("/lessons/504");
     CHECK(waiting.contains("unlocks on 30 March 2037 at 16:00"));
     CHECK_FALSE(waiting.contains("Progress synced from Stepik"));
 
-    CHECK(c.submit("look", "module:51", "").contains("1 person would get access"));
-    CHECK(c.g.call("GET", "/v1/courses/5/unlock-date-preview?scope=course").at("/people_count") == "1");
-    c.g.sql("insert into catalog.free_lessons values (5, 504)");
-    CHECK(c.explain(504).at("/stage") == "being_decided");
-    REQUIRE(c.submit("save", "module:51", "").status == 303);
-    CHECK(c.stored_dates() == "50 03-23 08");
+    CHECK(school.submit("look", "module:51", "").contains("1 person would get access"));
+    CHECK(school.gateway.call("GET", "/v1/courses/5/unlock-date-preview?scope=course").at("/people_count") ==
+          "1");
+    school.gateway.sql("insert into catalog.free_lessons values (5, 504)");
+    CHECK(school.explain(504).at("/stage") == "being_decided");
+    REQUIRE(school.submit("save", "module:51", "").status == 303);
+    CHECK(school.stored_dates() == "50 03-23 08");
 
     // Postponing the course keeps the intervals, also those of a lesson's own date.
-    REQUIRE(c.submit("save", "module:51", "2037-04-13T09:00").status == 303);
-    REQUIRE(c.submit("save", "lesson:502", "2037-03-25T18:00").status == 303);
-    CHECK(c.author.get("/admin/courses/5/calendar").contains(R"(max="365" value="")"));
-    REQUIRE(c.submit("save", "course", "2037-03-30T10:00").status == 303);
-    CHECK(c.stored_dates() == "50 03-30 08, 51 04-20 08, 502 04-01 17");
+    REQUIRE(school.submit("save", "module:51", "2037-04-13T09:00").status == 303);
+    REQUIRE(school.submit("save", "lesson:502", "2037-03-25T18:00").status == 303);
+    CHECK(school.author.get("/admin/courses/5/calendar").contains(R"(max="365" value="")"));
+    REQUIRE(school.submit("save", "course", "2037-03-30T10:00").status == 303);
+    CHECK(school.stored_dates() == "50 03-30 08, 51 04-20 08, 502 04-01 17");
 }
 
 TEST_CASE("an author who corrects a date can lock what the wrong one has unlocked")
 {
-    dated_classroom c;
-    REQUIRE(c.submit("save", "lesson:501", "2025-03-23T09:00").status == 303);
-    CHECK(c.submit("look", "lesson:501", "2037-03-23T09:00").contains("1 student will lose videos"));
-    REQUIRE(c.author
+    dated_classroom school;
+    REQUIRE(school.submit("save", "lesson:501", "2025-03-23T09:00").status == 303);
+    CHECK(school.submit("look", "lesson:501", "2037-03-23T09:00").contains("1 student will lose videos"));
+    REQUIRE(school.author
                 .post("/admin/courses/5/calendar",
-                    {{"csrf", c.author.csrf()}, {"step", "save"}, {"place", "lesson:501"},
+                    {{"csrf", school.author.csrf()}, {"step", "save"}, {"place", "lesson:501"},
                         {"not_before", "2037-03-23T09:00"}, {"lock_unlocked", "on"}})
                 .status == 303);
-    CHECK(c.g.query_value("select kind from accounts.requests where lesson_id = 501") == "reset");
-    CHECK(c.stored_dates() == "501 03-23 08");
+    CHECK(school.gateway.query_value("select kind from accounts.requests where lesson_id = 501") == "reset");
+    CHECK(school.stored_dates() == "501 03-23 08");
 }
 
 TEST_CASE("the API refuses a wrong date by its field, and a copy shifts the dates by calendar days")
 {
-    dated_classroom c;
+    dated_classroom school;
     const auto put = [&](const std::string& body) {
-        return c.g.call("PUT", "/v1/courses/5/unlock-dates", body);
+        return school.gateway.call("PUT", "/v1/courses/5/unlock-dates", body);
     };
     CHECK(put(R"({"scope": "course"})").at("/field") == "unlock_not_before");
     CHECK(put(R"({"scope": "module", "scope_id": 9, "unlock_not_before": null})").at("/field") == "scope_id");
@@ -121,21 +122,23 @@ TEST_CASE("the API refuses a wrong date by its field, and a copy shifts the date
                 .status == 200);
 
     const std::string copy = R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b")";
-    CHECK(c.g.call("PUT", "/v1/courses/7", copy + "}").at("/field") == "first_unlock_date");
-    CHECK(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2027-02-30"})").status == 400);
-    CHECK(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2025-10-20"})").at("/field") ==
-          "first_unlock_date");
-    REQUIRE(c.g.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2037-10-19"})").status == 201);
-    c.g.sql(R"(
+    CHECK(school.gateway.call("PUT", "/v1/courses/7", copy + "}").at("/field") == "first_unlock_date");
+    CHECK(school.gateway.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2027-02-30"})")
+              .status == 400);
+    CHECK(school.gateway.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2025-10-20"})")
+              .at("/field") == "first_unlock_date");
+    REQUIRE(school.gateway.call("PUT", "/v1/courses/7", copy + R"(, "first_unlock_date": "2037-10-19"})")
+                .status == 201);
+    school.gateway.sql(R"(
     insert into fixture.v_structure (course_id, module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps)
     select 7, module_id + 20, module_position, module_title || ' renamed', lesson_id + 200, lesson_position, lesson_title, gradable_steps
     from fixture.v_structure)");
     auto finish = [](db::transaction& tx) { finish_course_copy(tx); };
-    c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(finish); });
-    CHECK(c.stored_dates(7) == "70 10-19 07, 71 10-26 08");
+    school.gateway.run([&]() -> async::task<void> { co_await school.gateway.db().transact(finish); });
+    CHECK(school.stored_dates(7) == "70 10-19 07, 71 10-26 08");
 
     REQUIRE(put(R"({"scope": "course", "unlock_not_before": null})").status == 200);
-    CHECK(c.stored_dates().empty());
+    CHECK(school.stored_dates().empty());
 }
 
 TEST_CASE("a copied lesson keeps its date in another module")

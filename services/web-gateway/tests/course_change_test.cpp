@@ -43,11 +43,11 @@ coursegate::courses::course sample_course()
 }
 
 // What the rules open to somebody to whom nothing was open but what is granted.
-lessons unlocked_lessons(const std::vector<access_rule>& rules, const student_status& who)
+lessons unlocked_lessons(const std::vector<access_rule>& rules, const student_status& student)
 {
     lessons out;
     const auto terms = terms_with(rules);
-    const auto verdicts = evaluate_access(sample_course(), terms, who, base::now());
+    const auto verdicts = evaluate_access(sample_course(), terms, student, base::now());
     for (std::size_t i = 0; i < terms.size(); ++i)
         if (verdicts[i].open)
             out.insert(terms[i].lesson_id);
@@ -88,14 +88,17 @@ TEST_CASE("the media fingerprint changes with the map, the default subscription 
 
 TEST_CASE("invalid credentials block saving, unverified ones need confirmation, and warnings do neither")
 {
-    using f = probe::credential_problem;
+    using probe::credential_problem;
     CHECK(probe::may_be_saved({}, false));
-    CHECK(probe::may_be_saved({f::learners_not_visible}, false));
-    CHECK_FALSE(probe::may_be_saved({f::stepik_unavailable}, false));
-    CHECK(probe::may_be_saved(
-        {f::stepik_unavailable, f::boomstream_unclear, f::stepik_busy, f::boomstream_unavailable}, true));
-    for (const auto wrong : {f::wrong_secret, f::course_not_found, f::grade_book_not_visible,
-             f::wrong_api_key, f::subscription_not_found})
+    CHECK(probe::may_be_saved({credential_problem::learners_not_visible}, false));
+    CHECK_FALSE(probe::may_be_saved({credential_problem::stepik_unavailable}, false));
+    CHECK(
+        probe::may_be_saved({credential_problem::stepik_unavailable, credential_problem::boomstream_unclear,
+                                credential_problem::stepik_busy, credential_problem::boomstream_unavailable},
+            true));
+    for (const auto wrong : {credential_problem::wrong_secret, credential_problem::course_not_found,
+             credential_problem::grade_book_not_visible, credential_problem::wrong_api_key,
+             credential_problem::subscription_not_found})
         CHECK_FALSE(probe::may_be_saved({wrong}, true));
 }
 
@@ -151,9 +154,9 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(is_outside_course(nobody));
     CHECK_FALSE(is_outside_course(held));
 
-    const auto gains = [](const student_status& who) {
+    const auto gains = [](const student_status& status) {
         return newly_unlocked_lessons(sample_course(), terms_with({}),
-            terms_with({make_access_rule("course", 5, courses::rule_kind::always)}), who, base::now());
+            terms_with({make_access_rule("course", 5, courses::rule_kind::always)}), status, base::now());
     };
     CHECK(gains(passed_two) == std::vector<std::int64_t>{1, 4});
     CHECK(gains(held) == std::vector<std::int64_t>{1, 4});

@@ -18,25 +18,25 @@ struct running_course : course_pages_fixture
 {
     std::string clara = add_member("clara@example.net", "333333333", author_role);
     std::string boris = add_member("boris@example.net", "222222222");
-    browser of_boris{g, site.port()};
+    test_browser of_boris{gateway, site.port()};
 
     running_course()
     {
         stubs.manages = true;
         stubs.videos = {"AAAAAAAA", "BBBBBBBB", "CCCCCCCC", "DDDDDDDD"};
-        g.sql(
+        gateway.sql(
             "update catalog.lesson_media set subscription_code = 'GROUP1'; update fixture.v_grants set subscription_code = 'GROUP1'");
-        REQUIRE(at.sign_in("clara@example.net", "333333333").status == 303);
+        REQUIRE(staff_browser.sign_in("clara@example.net", "333333333").status == 303);
         REQUIRE(of_boris.sign_in("boris@example.net", "222222222").status == 303);
-        csrf = at.csrf();
+        csrf = staff_browser.csrf();
     }
 
-    static page_response submit(browser& from, const std::string& path, fields entered)
+    static page_response submit(test_browser& from, const std::string& path, fields entered)
     {
         entered.emplace_back("csrf", from.csrf());
         return from.post(path, entered);
     }
-    static page_response connect_copy(browser& from)
+    static page_response connect_copy(test_browser& from)
     {
         return submit(from, "/admin/courses/connect",
             {{"course", "7"}, {"copy_from", "5"}, {"client_id", ""}, {"client_secret", ""}, {"api_key", ""},
@@ -48,7 +48,7 @@ struct running_course : course_pages_fixture
     }
     page_response offer()
     {
-        return submit(at, "/admin/courses/5/transfer", {{"email", "Boris@example.net"}});
+        return submit(staff_browser, "/admin/courses/5/transfer", {{"email", "Boris@example.net"}});
     }
     page_response accept(const std::string& api_key = "right-key")
     {
@@ -56,7 +56,7 @@ struct running_course : course_pages_fixture
             {{"stepik_client_id", "right-id"}, {"stepik_client_secret", "right-secret"},
                 {"boomstream_api_key", api_key}});
     }
-    bool reports_former_keys() { return has(g.call("GET", "/v1/problems").text, "former_author_keys"); }
+    bool reports_former_keys() { return has(gateway.call("GET", "/v1/problems").text, "former_author_keys"); }
 };
 
 } // namespace
@@ -79,177 +79,187 @@ TEST_CASE("a copied lesson keeps its rule in another module, and an ambiguous ti
 
 TEST_CASE("a copy gets the settings of its original, whose links then lead to the student's own course")
 {
-    running_course c;
-    c.enter_keys();
-    REQUIRE(
-        c.g.call("PUT", "/v1/courses/5/team/members/" + c.boris, R"({"permissions": ["students"]})").status ==
-        200);
-    c.g.sql(R"(insert into catalog.access_rules values (5, 'module', 51, 'manual');
+    running_course school;
+    school.enter_keys();
+    REQUIRE(school.gateway
+                .call("PUT", "/v1/courses/5/team/members/" + school.boris, R"({"permissions": ["students"]})")
+                .status == 200);
+    school.gateway.sql(R"(insert into catalog.access_rules values (5, 'module', 51, 'manual');
         insert into catalog.lesson_descriptions values (5, 502, 'Slides'); insert into catalog.free_lessons values (5, 501))");
-    REQUIRE(c.connect_copy(c.at).status == 303);
-    CHECK(c.g.call("GET", "/v1/courses/7").at("/has_boomstream_key") == "true");
-    CHECK(
-        c.g.query_value("select permissions from accounts.team_members where course_id = 7") == "{students}");
-    c.g.sql(R"(
+    REQUIRE(school.connect_copy(school.staff_browser).status == 303);
+    CHECK(school.gateway.call("GET", "/v1/courses/7").at("/has_boomstream_key") == "true");
+    CHECK(school.gateway.query_value("select permissions from accounts.team_members where course_id = 7") ==
+          "{students}");
+    school.gateway.sql(R"(
     insert into fixture.v_structure (course_id, module_id, module_position, module_title, lesson_id, lesson_position, lesson_title, gradable_steps)
     select 7, module_id + 20, module_position, module_title, lesson_id + 200, lesson_position, lesson_title, gradable_steps from fixture.v_structure)");
     auto finish = [](db::transaction& tx) { finish_course_copy(tx); };
-    c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(finish); });
-    CHECK(c.g.query_value("select boom_media from catalog.lesson_media where lesson_id = 704") == "DDDDDDDD");
-    CHECK(c.g.query_value("select scope_id || rule from catalog.access_rules where course_id = 7") ==
-          "71manual");
-    CHECK(c.g.query_value("select description from catalog.lesson_descriptions where lesson_id = 702") ==
-          "Slides");
-    CHECK(c.g.query_value("select lesson_id from catalog.free_lessons where course_id = 7") == "701");
+    school.gateway.run([&]() -> async::task<void> { co_await school.gateway.db().transact(finish); });
+    CHECK(school.gateway.query_value("select boom_media from catalog.lesson_media where lesson_id = 704") ==
+          "DDDDDDDD");
+    CHECK(school.gateway.query_value(
+              "select scope_id || rule from catalog.access_rules where course_id = 7") == "71manual");
+    CHECK(school.gateway.query_value(
+              "select description from catalog.lesson_descriptions where lesson_id = 702") == "Slides");
+    CHECK(school.gateway.query_value("select lesson_id from catalog.free_lessons where course_id = 7") ==
+          "701");
 
-    c.sign_in();
-    CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/504?course=5");
-    c.g.sql("insert into fixture.v_enrollments values (7, 900, now(), null, now(), now(), false)");
-    CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/704?course=7"); // the newest of two cohorts
-    CHECK(c.b.get("/go/7/704").header("Location") == "/lessons/704?course=7");
+    school.sign_in();
+    CHECK(school.browser.get("/go/5/504").header("Location") == "/lessons/504?course=5");
+    school.gateway.sql("insert into fixture.v_enrollments values (7, 900, now(), null, now(), now(), false)");
+    CHECK(school.browser.get("/go/5/504").header("Location") ==
+          "/lessons/704?course=7"); // the newest of two cohorts
+    CHECK(school.browser.get("/go/7/704").header("Location") == "/lessons/704?course=7");
     for (const std::string passed : {"501", "502"})
-        CHECK(c.b.get("/go/5/" + passed).header("Location") == "/lessons/" + passed + "?course=5");
-    c.g.sql(
+        CHECK(school.browser.get("/go/5/" + passed).header("Location") == "/lessons/" + passed + "?course=5");
+    school.gateway.sql(
         "delete from fixture.v_enrollments where course_id = 5; delete from fixture.v_grants; delete from fixture.v_lesson_state");
-    CHECK(c.b.get("/go/5/504").header("Location") == "/lessons/704?course=7");
-    c.g.sql("update catalog.courses set original_course_id = null"); // now it merely names the same video
-    CHECK(c.b.get("/go/5/504").status == 200);
+    CHECK(school.browser.get("/go/5/504").header("Location") == "/lessons/704?course=7");
+    school.gateway.sql(
+        "update catalog.courses set original_course_id = null"); // now it merely names the same video
+    CHECK(school.browser.get("/go/5/504").status == 200);
 }
 
 TEST_CASE("nobody copies the settings of another author's course, or a co-author's keys")
 {
-    running_course c;
-    c.enter_keys();
-    c.assign_role(c.boris, R"({"role": "author", "course_id": 7})");
-    const auto key = c.create_api_key(c.boris, {"courses"});
-    CHECK_FALSE(c.of_boris.get("/admin/courses/connect?course=7").contains("Course 5"));
-    CHECK(c.connect_copy(c.of_boris).status == 404);
-    CHECK(c.call_with_key(key, "PUT", "/v1/courses/7", R"({"copy_from": 5})").status == 404);
-    c.assign_role(c.boris, author_role);
-    CHECK(c.connect_copy(c.of_boris).contains("Enter the client ID"));
-    CHECK(c.call_with_key(key, "PUT", "/v1/courses/7",
-               R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b"})")
+    running_course school;
+    school.enter_keys();
+    school.assign_role(school.boris, R"({"role": "author", "course_id": 7})");
+    const auto key = school.create_api_key(school.boris, {"courses"});
+    CHECK_FALSE(school.of_boris.get("/admin/courses/connect?course=7").contains("Course 5"));
+    CHECK(school.connect_copy(school.of_boris).status == 404);
+    CHECK(school.call_with_key(key, "PUT", "/v1/courses/7", R"({"copy_from": 5})").status == 404);
+    school.assign_role(school.boris, author_role);
+    CHECK(school.connect_copy(school.of_boris).contains("Enter the client ID"));
+    CHECK(school
+              .call_with_key(key, "PUT", "/v1/courses/7",
+                  R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b"})")
               .at("/has_boomstream_key") == "false");
-    CHECK(c.offer().contains("several authors"));
+    CHECK(school.offer().contains("several authors"));
 }
 
 TEST_CASE("an archived course is not listed, keeps its unlocked videos, and resumes only by being restored")
 {
-    running_course c;
-    browser visitor(c.g);
-    c.sign_in();
-    c.assign_role(c.boris, R"({"role": "support"})");
-    for (auto* other : {&c.b, &c.of_boris})
-        CHECK(c.submit(*other, "/admin/courses/5/archive", {{"action", "archive"}}).status == 403);
-    REQUIRE(c.submit(c.at, "/admin/courses/5/archive", {{"action", "archive"}}).status == 303);
-    CHECK(c.submit(c.at, "/admin/courses/5/archive", {{"action", "archiv"}}).status == 400);
-    CHECK(c.g.last_audit().at("/action") == "course.archive");
+    running_course school;
+    test_browser visitor(school.gateway);
+    school.sign_in();
+    school.assign_role(school.boris, R"({"role": "support"})");
+    for (auto* other : {&school.browser, &school.of_boris})
+        CHECK(school.submit(*other, "/admin/courses/5/archive", {{"action", "archive"}}).status == 403);
+    REQUIRE(school.submit(school.staff_browser, "/admin/courses/5/archive", {{"action", "archive"}}).status ==
+            303);
+    CHECK(school.submit(school.staff_browser, "/admin/courses/5/archive", {{"action", "archiv"}}).status ==
+          400);
+    CHECK(school.gateway.last_audit().at("/action") == "course.archive");
     CHECK_FALSE(visitor.get("/").contains("Course 5"));
-    CHECK(c.b.get("/lessons/501").contains("/lessons/501/watch"));
-    CHECK(c.b.get("/lessons/504").contains("is archived"));
-    CHECK(c.g.call("PUT", "/v1/courses/5", R"({"state": "connected"})").status == 400);
-    CHECK(c.submit(c.at, "/admin/courses/5",
-               {{"title", "Spring"}, {"sweep_interval_seconds", ""}, {"access_until", ""}})
+    CHECK(school.browser.get("/lessons/501").contains("/lessons/501/watch"));
+    CHECK(school.browser.get("/lessons/504").contains("is archived"));
+    CHECK(school.gateway.call("PUT", "/v1/courses/5", R"({"state": "connected"})").status == 400);
+    CHECK(school
+              .submit(school.staff_browser, "/admin/courses/5",
+                  {{"title", "Spring"}, {"sweep_interval_seconds", ""}, {"access_until", ""}})
               .status == 303);
-    CHECK(c.g.call("GET", "/v1/courses/5").at("/state") == "paused");
-    CHECK(c.g.call("DELETE", "/v1/courses/5/archive").at("/state") == "connected");
+    CHECK(school.gateway.call("GET", "/v1/courses/5").at("/state") == "paused");
+    CHECK(school.gateway.call("DELETE", "/v1/courses/5/archive").at("/state") == "connected");
     CHECK(visitor.get("/").contains("Spring"));
-    c.g.sql(
+    school.gateway.sql(
         "update fixture.v_course_health set problems = '{The course is paused.}', problem_names = '{paused}'"); // not checked again yet
-    const auto restored = c.at.get("/admin/courses/5/settings?done=restored");
+    const auto restored = school.staff_browser.get("/admin/courses/5/settings?done=restored");
     CHECK(restored.contains("Course restored."));
     CHECK_FALSE(restored.contains("is paused"));
 }
 
 TEST_CASE("an archived course reports only what stops its unlocked videos")
 {
-    running_course c;
-    c.g.sql(R"(
+    running_course school;
+    school.gateway.sql(R"(
     update fixture.v_course_health set ok = false, problems = '{The course is paused.}', problem_names = '{paused}';
     insert into access.media (course_id, boom_media, status, status_since, earned_count)
     values (5, 'AAAAAAAA', 'missing', now(), 1), (5, 'DDDDDDDD', 'not_in_subscription', now(), 0))");
-    REQUIRE(c.g.call("PUT", "/v1/courses/5/archive").status == 200);
+    REQUIRE(school.gateway.call("PUT", "/v1/courses/5/archive").status == 200);
     const auto reported = [&] {
-        return c.g.query_value("select string_agg(kind, ' ') from catalog.v_open_problems");
+        return school.gateway.query_value("select string_agg(kind, ' ') from catalog.v_open_problems");
     };
     CHECK(reported() == "video_missing");
-    CHECK(c.at.get("/admin/problems").contains("is missing"));
-    CHECK(c.at.get("/admin/courses").contains("needs attention"));
-    c.g.sql("update fixture.v_provider_health set ok = false, problem = 'The key is refused.'");
-    CHECK(c.at.get("/admin/problems").contains("The key is refused."));
-    c.g.sql(GENERATE(as<std::string>(), "update fixture.v_grants set state = 'revoked'",
+    CHECK(school.staff_browser.get("/admin/problems").contains("is missing"));
+    CHECK(school.staff_browser.get("/admin/courses").contains("needs attention"));
+    school.gateway.sql("update fixture.v_provider_health set ok = false, problem = 'The key is refused.'");
+    CHECK(school.staff_browser.get("/admin/problems").contains("The key is refused."));
+    school.gateway.sql(GENERATE(as<std::string>(), "update fixture.v_grants set state = 'revoked'",
         "update catalog.courses set access_until = now()"));
     CHECK(reported() == "(none)");
 }
 
 TEST_CASE("a pause is shown to the author with a button that ends it, and to students as what it is")
 {
-    running_course c;
-    c.sign_in();
-    REQUIRE(c.g.call("PUT", "/v1/courses/5", R"({"state": "paused"})").status == 200);
-    c.g.sql("update fixture.v_course_health set ok = false");
+    running_course school;
+    school.sign_in();
+    REQUIRE(school.gateway.call("PUT", "/v1/courses/5", R"({"state": "paused"})").status == 200);
+    school.gateway.sql("update fixture.v_course_health set ok = false");
     for (const std::string path : {"/admin", "/admin/problems"})
-        CHECK(c.at.get(path).contains(R"(action="/admin/courses/5/resume")"));
-    const auto home = c.b.get("/dashboard");
+        CHECK(school.staff_browser.get(path).contains(R"(action="/admin/courses/5/resume")"));
+    const auto home = school.browser.get("/dashboard");
     CHECK(home.contains("Your progress will sync when it resumes."));
     CHECK_FALSE(home.contains("Stepik is currently unavailable"));
     CHECK_FALSE(home.contains("Refresh progress"));
-    CHECK(c.of_boris.get("/go/5/501").contains("Your progress will sync when it resumes."));
+    CHECK(school.of_boris.get("/go/5/501").contains("Your progress will sync when it resumes."));
 
-    const auto resume = [&] { return c.submit(c.at, "/admin/courses/5/resume", {{"action", "resume"}}); };
+    const auto resume = [&] {
+        return school.submit(school.staff_browser, "/admin/courses/5/resume", {{"action", "resume"}});
+    };
     CHECK(resume().status == 303);
-    CHECK(c.g.call("GET", "/v1/courses/5").at("/state") == "connected");
-    REQUIRE(c.g.call("PUT", "/v1/courses/5/archive").status == 200);
-    CHECK_FALSE(has(c.g.call("GET", "/v1/problems").text, "course_paused"));
+    CHECK(school.gateway.call("GET", "/v1/courses/5").at("/state") == "connected");
+    REQUIRE(school.gateway.call("PUT", "/v1/courses/5/archive").status == 200);
+    CHECK_FALSE(has(school.gateway.call("GET", "/v1/problems").text, "course_paused"));
     CHECK(resume().status == 400); // the page was opened before the course was archived
 }
 
 TEST_CASE("the lessons of a merged account are shown as unlocking in an archived course")
 {
-    running_course c;
-    REQUIRE(c.g.call("PUT", "/v1/courses/5/archive").status == 200);
+    running_course school;
+    REQUIRE(school.gateway.call("PUT", "/v1/courses/5/archive").status == 200);
     const std::string merge = R"({"from": "anna@example.org", "reason": "x", "dry_run": false})";
-    REQUIRE(c.g.call("POST", "/v1/users/" + c.boris + "/merge", merge).status == 200);
-    c.g.sql(
+    REQUIRE(school.gateway.call("POST", "/v1/users/" + school.boris + "/merge", merge).status == 200);
+    school.gateway.sql(
         "insert into fixture.v_grants (user_id, course_id, lesson_id, subscription_code, state) values ('" +
-        c.boris + "', 5, 501, 'SAAAAAAAA', 'pending')");
-    CHECK(c.of_boris.get("/lessons/501").contains("queued"));
-    CHECK(c.of_boris.get("/lessons/504").contains("is archived"));
+        school.boris + "', 5, 501, 'SAAAAAAAA', 'pending')");
+    CHECK(school.of_boris.get("/lessons/501").contains("queued"));
+    CHECK(school.of_boris.get("/lessons/504").contains("is archived"));
 }
 
 TEST_CASE("a course is transferred only by an open offer, with keys that manage it and see its videos")
 {
-    running_course c;
-    CHECK(c.accept().status == 404);
-    REQUIRE(c.offer().status == 303);
-    c.g.sql("update catalog.transfers set expires_at = expires_at - interval '7 days'");
-    CHECK(c.accept().status == 404);
-    c.offer();
-    c.submit(c.at, "/admin/courses/5/transfer", {{"action", "cancel"}});
-    CHECK(c.accept().status == 404);
+    running_course school;
+    CHECK(school.accept().status == 404);
+    REQUIRE(school.offer().status == 303);
+    school.gateway.sql("update catalog.transfers set expires_at = expires_at - interval '7 days'");
+    CHECK(school.accept().status == 404);
+    school.offer();
+    school.submit(school.staff_browser, "/admin/courses/5/transfer", {{"action", "cancel"}});
+    CHECK(school.accept().status == 404);
 
-    c.offer();
-    c.sign_in();
-    CHECK(c.b.get("/course-transfers/5").status == 404);
-    c.g.sql("insert into accounts.team_members values (5, '" + c.anna + "', '{students}')");
-    CHECK_THAT(c.of_boris.get("/course-transfers/5").text,
+    school.offer();
+    school.sign_in();
+    CHECK(school.browser.get("/course-transfers/5").status == 404);
+    school.gateway.sql("insert into accounts.team_members values (5, '" + school.anna + "', '{students}')");
+    CHECK_THAT(school.of_boris.get("/course-transfers/5").text,
         Catch::Contains("anna@example.org") && Catch::Contains("<small>Students</small>"));
-    CHECK(c.accept("wrong-key").contains("rejected this API key"));
-    c.stubs.manages = false;
-    CHECK(c.accept().contains("could not confirm"));
-    c.stubs.manages = true;
-    c.stubs.videos.pop_back();
-    CHECK(c.accept().contains("does not see the video DDDDDDDD"));
-    c.stubs.videos.emplace_back("DDDDDDDD");
+    CHECK(school.accept("wrong-key").contains("rejected this API key"));
+    school.stubs.manages = false;
+    CHECK(school.accept().contains("could not confirm"));
+    school.stubs.manages = true;
+    school.stubs.videos.pop_back();
+    CHECK(school.accept().contains("does not see the video DDDDDDDD"));
+    school.stubs.videos.emplace_back("DDDDDDDD");
     SECTION("on the site")
     {
-        REQUIRE(c.accept().status == 303);
+        REQUIRE(school.accept().status == 303);
     }
     SECTION("through the API")
     {
-        c.assign_role(c.boris, R"({"role": "author", "course_id": 7})");
-        browser tool(c.g, c.site.port());
-        const auto accept = [&, key = c.create_api_key(c.boris, {"courses"})] {
+        school.assign_role(school.boris, R"({"role": "author", "course_id": 7})");
+        test_browser tool(school.gateway, school.site.port());
+        const auto accept = [&, key = school.create_api_key(school.boris, {"courses"})] {
             return tool.send("POST", "/v1/course-transfers/5",
                 R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret", "boomstream_api_key": "right-key"})",
                 {{"Authorization", "Bearer " + key}, {"Idempotency-Key", "accept"}});
@@ -260,127 +270,133 @@ TEST_CASE("a course is transferred only by an open offer, with keys that manage 
         CHECK(again.header("Idempotent-Replayed") == "true");
         CHECK(again.text == first.text);
     }
-    CHECK(
-        c.g.query_value(
-            "select string_agg(user_id::text, ' ') from accounts.user_roles where course_id = 5") == c.boris);
-    CHECK(c.g.call("GET", "/v1/courses/5").at("/stepik_client_id") == "right-id");
-    const auto told = c.g.last_event("notification_requested");
-    CHECK(told.at("/data/user_id") == c.clara);
-    CHECK(has(told.text, "no longer uses your Stepik and Boomstream keys"));
-    CHECK_FALSE(c.reports_former_keys());
-    CHECK(c.g.call("GET", "/v1/courses/5/transfer").at("/offer") == "null");
+    CHECK(school.gateway.query_value(
+              "select string_agg(user_id::text, ' ') from accounts.user_roles where course_id = 5") ==
+          school.boris);
+    CHECK(school.gateway.call("GET", "/v1/courses/5").at("/stepik_client_id") == "right-id");
+    const auto notification = school.gateway.last_event("notification_requested");
+    CHECK(notification.at("/data/user_id") == school.clara);
+    CHECK(has(notification.text, "no longer uses your Stepik and Boomstream keys"));
+    CHECK_FALSE(school.reports_former_keys());
+    CHECK(school.gateway.call("GET", "/v1/courses/5/transfer").at("/offer") == "null");
 }
 
 TEST_CASE("a course on sale is neither offered nor accepted", "[with-billing]")
 {
-    running_course c;
-    REQUIRE(c.offer().status == 303);
-    c.g.sql(R"(
+    running_course school;
+    REQUIRE(school.offer().status == 303);
+    school.gateway.sql(R"(
     insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
     insert into billing.products (product_id, seller_id, title, term, state) select seller_id, seller_id, 'All', 'forever', 'on_sale' from billing.sellers;
     insert into billing.product_contents (product_id, course_id) select product_id, 5 from billing.products)");
-    for (const auto& refused : {c.offer(), c.accept()}) {
+    for (const auto& refused : {school.offer(), school.accept()}) {
         CHECK(refused.status == 422);
         CHECK(refused.contains("are on sale"));
     }
-    c.g.sql("update billing.products set state = 'withdrawn'");
-    CHECK(c.accept().status == 303);
+    school.gateway.sql("update billing.products set state = 'withdrawn'");
+    CHECK(school.accept().status == 303);
 }
 
 TEST_CASE("when an admin moves the role, both authors are told of the old keys until all are replaced")
 {
-    running_course c;
+    running_course school;
     if (GENERATE(true, false)) // else an admin has entered them
-        c.enter_keys();
-    c.offer();
-    c.sign_in_as(author_role);
-    REQUIRE(c.g.call("DELETE", "/v1/users/" + c.clara + "/roles?role=author&course_id=5").status == 200);
-    CHECK(c.g.last_event("notification_requested").at("/data/user_id") == c.clara);
-    CHECK(c.accept().status == 404);
-    CHECK(c.reports_former_keys());
-    REQUIRE(c.call_with_key(c.create_api_key(c.anna, {"courses"}), "PUT", "/v1/courses/5",
-                 R"({"boomstream_api_key": "right-key"})")
+        school.enter_keys();
+    school.offer();
+    school.sign_in_as(author_role);
+    REQUIRE(school.gateway.call("DELETE", "/v1/users/" + school.clara + "/roles?role=author&course_id=5")
                 .status == 200);
-    CHECK(c.reports_former_keys());
-    REQUIRE(c.submit_connect_form("5", "right-id", "right-secret", "", "").status == 303);
-    CHECK_FALSE(c.reports_former_keys());
+    CHECK(school.gateway.last_event("notification_requested").at("/data/user_id") == school.clara);
+    CHECK(school.accept().status == 404);
+    CHECK(school.reports_former_keys());
+    REQUIRE(school
+                .call_with_key(school.create_api_key(school.anna, {"courses"}), "PUT", "/v1/courses/5",
+                    R"({"boomstream_api_key": "right-key"})")
+                .status == 200);
+    CHECK(school.reports_former_keys());
+    REQUIRE(school.submit_connect_form("5", "right-id", "right-secret", "", "").status == 303);
+    CHECK_FALSE(school.reports_former_keys());
 }
 
 TEST_CASE("a course is not transferred with its Telegram channels")
 {
-    running_course c;
-    REQUIRE(c.offer().status == 303);
-    c.g.sql(
+    running_course school;
+    REQUIRE(school.offer().status == 303);
+    school.gateway.sql(
         "insert into telegram.channels (bot, chat_id, kind, title, course_id) values ('main', -1, 'channel', 'News', 5)");
-    CHECK(c.accept().contains("Disconnect them first"));
-    c.g.sql("update telegram.channels set course_id = null");
-    CHECK(c.accept().status == 303);
+    CHECK(school.accept().contains("Disconnect them first"));
+    school.gateway.sql("update telegram.channels set course_id = null");
+    CHECK(school.accept().status == 303);
 }
 
 TEST_CASE("a transfer does not give the shop to a co-author of its other course", "[with-billing]")
 {
-    running_course c;
-    c.g.sql(R"(insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
+    running_course school;
+    school.gateway.sql(R"(insert into billing.sellers (seller_id, name) values (gen_random_uuid(), 'School');
     insert into billing.seller_courses (course_id, seller_id) select unnest('{5,7}'::int[]), seller_id from billing.sellers)");
-    c.assign_role(c.clara, R"({"role": "author", "course_id": 7})");
-    REQUIRE(c.offer().status == 303);
-    c.assign_role(c.anna, R"({"role": "author", "course_id": 7})");
-    CHECK(c.accept().contains("would give the whole shop"));
-    c.g.sql(
+    school.assign_role(school.clara, R"({"role": "author", "course_id": 7})");
+    REQUIRE(school.offer().status == 303);
+    school.assign_role(school.anna, R"({"role": "author", "course_id": 7})");
+    CHECK(school.accept().contains("would give the whole shop"));
+    school.gateway.sql(
         "insert into billing.seller_courses (course_id, seller_id) select 8, seller_id from billing.sellers");
-    CHECK(c.accept().status == 303);
+    CHECK(school.accept().status == 303);
 }
 
 TEST_CASE("the new author does not read the former shop's history in the audit log")
 {
-    running_course c;
+    running_course school;
     const auto record = [&](const std::string& daemon, const std::string& name) {
-        c.g.sql(
+        school.gateway.sql(
             "insert into accounts.audit_log (actor, action, target, request_id, daemon) values ('admin-token', 'code.create', 'course/5/" +
             name + "', 'r', '" + daemon + "')");
     };
     record("billing", "FORMER");
     record("web-gateway", "LESSON");
-    c.offer();
-    REQUIRE(c.accept().status == 303);
+    school.offer();
+    REQUIRE(school.accept().status == 303);
     record("billing", "LATER");
-    CHECK_THAT(c.call_with_key(c.create_api_key(c.boris, {"read"}), "GET", "/v1/audit-log").text,
+    CHECK_THAT(
+        school.call_with_key(school.create_api_key(school.boris, {"read"}), "GET", "/v1/audit-log").text,
         !Catch::Contains("FORMER") && Catch::Contains("LESSON") && Catch::Contains("LATER"));
-    CHECK(has(c.g.call("GET", "/v1/audit-log").text, "FORMER"));
+    CHECK(has(school.gateway.call("GET", "/v1/audit-log").text, "FORMER"));
 }
 
 TEST_CASE("archiving ends paid subscriptions only after a confirmation that counts them")
 {
-    running_course c;
-    c.g.sql(R"(create or replace view catalog.v_transfer_obstacles as
+    running_course school;
+    school.gateway.sql(R"(create or replace view catalog.v_transfer_obstacles as
     select text 'billing' as slice, 5::bigint as course_id, unnest('{renewing,renewing,renewing_bundle}'::text[]) as reason)");
-    CHECK(c.at.get("/admin/courses/5/settings").contains("Go to “Sales”"));
+    CHECK(school.staff_browser.get("/admin/courses/5/settings").contains("Go to “Sales”"));
     const auto archive = [&](const std::string& confirmed) {
-        return c.submit(
-            c.at, "/admin/courses/5/archive", {{"action", "archive"}, {"subscriptions_ending", confirmed}});
+        return school.submit(school.staff_browser, "/admin/courses/5/archive",
+            {{"action", "archive"}, {"subscriptions_ending", confirmed}});
     };
     CHECK(archive("1").contains("Stop renewing 2 paid subscriptions"));
-    CHECK(has(c.g.call("PUT", "/v1/courses/5/archive").text, ": 2 to confirm"));
-    CHECK(c.g.call("GET", "/v1/courses/5").at("/state") == "connected");
+    CHECK(has(school.gateway.call("PUT", "/v1/courses/5/archive").text, ": 2 to confirm"));
+    CHECK(school.gateway.call("GET", "/v1/courses/5").at("/state") == "connected");
     CHECK(archive("2").status == 303);
-    CHECK(c.g.call("DELETE", "/v1/courses/5/archive").at("/state") == "connected");
+    CHECK(school.gateway.call("DELETE", "/v1/courses/5/archive").at("/state") == "connected");
     CHECK(
-        c.g.call("PUT", "/v1/courses/5/archive", R"({"subscriptions_ending": 2})").at("/state") == "paused");
+        school.gateway.call("PUT", "/v1/courses/5/archive", R"({"subscriptions_ending": 2})").at("/state") ==
+        "paused");
 }
 
 TEST_CASE("days of inactivity count from when there was something to solve")
 {
-    running_course c;
+    running_course school;
     auto update = [](db::transaction& tx) { update_student_segments(tx, 5); };
     // The audiences that Anna is in, and "gone" if the analytics count her as inactive.
     const auto groups_after = [&](const std::string& change) {
-        c.g.sql(change);
-        c.g.run([&]() -> async::task<void> { co_await c.g.db().transact(update); });
+        school.gateway.sql(change);
+        school.gateway.run([&]() -> async::task<void> { co_await school.gateway.db().transact(update); });
         std::string out;
         for (const std::string kind : {"stuck", "away", "quiet"})
-            if (c.g.count_rows("accounts.audience_members('" + kind + "', null, 14, '{5}', true, '')") > 0)
+            if (school.gateway.count_rows(
+                    "accounts.audience_members('" + kind + "', null, 14, '{5}', true, '')") > 0)
                 out += kind + " ";
-        return out + (c.g.count_rows("accounts.furthest_lessons(5) where is_gone") > 0 ? "gone" : "");
+        return out +
+               (school.gateway.count_rows("accounts.furthest_lessons(5) where is_gone") > 0 ? "gone" : "");
     };
     const std::string inactive = "away quiet gone";
     const std::string two_weeks_pass =
@@ -412,7 +428,7 @@ TEST_CASE("days of inactivity count from when there was something to solve")
     for (const auto& [begin, end] : waits) {
         INFO(begin);
         CHECK(groups_after(begin) == "");
-        CHECK(c.g.count_rows("accounts.finishing_students(5)") == 0);
+        CHECK(school.gateway.count_rows("accounts.finishing_students(5)") == 0);
         CHECK(groups_after(end) == "");
         CHECK(groups_after(two_weeks_pass) == inactive);
     }
@@ -431,17 +447,17 @@ TEST_CASE("days of inactivity count from when there was something to solve")
           "");
     CHECK(groups_after("update fixture.v_lesson_state set in_review_since = null") == "stuck ");
 
-    c.g.call("PUT", "/v1/courses/5/archive");
+    school.gateway.call("PUT", "/v1/courses/5/archive");
     groups_after("select 1");
-    CHECK(c.g.count_rows("accounts.at_risk_students") == 0);
+    CHECK(school.gateway.count_rows("accounts.at_risk_students") == 0);
 }
 
 TEST_CASE("a student has one lesson left only if it can be solved now")
 {
-    running_course c;
-    const auto finishing = [&] { return c.g.count_rows("accounts.finishing_students(5)"); };
+    running_course school;
+    const auto finishing = [&] { return school.gateway.count_rows("accounts.finishing_students(5)"); };
     REQUIRE(finishing() == 1);
-    c.g.sql(GENERATE(as<std::string>{},
+    school.gateway.sql(GENERATE(as<std::string>{},
         "update fixture.v_lesson_state set in_review_since = now() where not passed",
         "update fixture.v_structure set begins_at = now() + interval '1 day'",
         "insert into catalog.unlock_dates values (5, 'lesson', 504, now() + interval '1 day', 'UTC')",
@@ -451,17 +467,18 @@ TEST_CASE("a student has one lesson left only if it can be solved now")
 
 TEST_CASE("a paywalled course is copied only after a confirmation that the copy is free")
 {
-    running_course c;
-    c.enter_keys();
-    c.g.sql("insert into fixture.v_reserved_courses values ('billing', 5, now(), '/shop?course=5')");
-    CHECK_THAT(c.connect_copy(c.at).text,
+    running_course school;
+    school.enter_keys();
+    school.gateway.sql(
+        "insert into fixture.v_reserved_courses values ('billing', 5, now(), '/shop?course=5')");
+    CHECK_THAT(school.connect_copy(school.staff_browser).text,
         Catch::Contains("without paying") && Catch::Contains("name=\"copy_without_paywall\""));
     const std::string body = R"({"copy_from": 5, "stepik_client_id": "a", "stepik_client_secret": "b")";
-    CHECK(c.g.call("PUT", "/v1/courses/8", body + "}").status == 400);
-    CHECK(c.g.count_rows("catalog.courses where course_id in (7, 8)") == 0);
-    c.g.call("PUT", "/v1/courses/8", body + R"(, "copy_without_paywall": true})");
-    c.submit(c.at, "/admin/courses/connect",
+    CHECK(school.gateway.call("PUT", "/v1/courses/8", body + "}").status == 400);
+    CHECK(school.gateway.count_rows("catalog.courses where course_id in (7, 8)") == 0);
+    school.gateway.call("PUT", "/v1/courses/8", body + R"(, "copy_without_paywall": true})");
+    school.submit(school.staff_browser, "/admin/courses/connect",
         {{"course", "7"}, {"copy_from", "5"}, {"copy_without_paywall", "on"}, {"client_id", ""},
             {"client_secret", ""}, {"api_key", ""}, {"subscription", ""}});
-    CHECK(c.g.count_rows("catalog.courses where original_course_id = 5") == 2);
+    CHECK(school.gateway.count_rows("catalog.courses where original_course_id = 5") == 2);
 }

@@ -39,16 +39,16 @@ public:
 private:
     static http::server_settings settings()
     {
-        http::server_settings s;
-        s.access_log = false;
-        return s;
+        http::server_settings out;
+        out.access_log = false;
+        return out;
     }
 
     std::vector<http::route> route_table()
     {
-        const auto by = [this](http::response (stub_providers::*what)(http::request&)) -> http::handler {
-            return [this, what](http::request& request) -> async::task<http::response> {
-                co_return is_down ? http::response::text(500, "") : (this->*what)(request);
+        const auto by = [this](http::response (stub_providers::*serve)(http::request&)) -> http::handler {
+            return [this, serve](http::request& request) -> async::task<http::response> {
+                co_return is_down ? http::response::text(500, "") : (this->*serve)(request);
             };
         };
         return {{"POST", "/oauth2/token/", by(&stub_providers::serve_token)},
@@ -107,8 +107,8 @@ private:
     {
         if (request.headers.get("Authorization") != "Bearer right-key")
             return http::response::json(200, {{"Status", "Failed"}, {"Message", "Wrong api key"}});
-        const auto asked = nlohmann::json::parse(request.body);
-        if (asked.contains("code") && asked["code"] != "GROUP1")
+        const auto body = nlohmann::json::parse(request.body);
+        if (body.contains("code") && body["code"] != "GROUP1")
             return http::response::json(200, {{"Status", "Failed"}, {"Message", "Subscription not found"}});
         nlohmann::json out{{"Status", "Success"}};
         if (request.path_parameters.at("method") == "listmedia")
@@ -127,35 +127,35 @@ private:
 // Anna, with whatever role a test gives her, in front of a site that asks these providers.
 struct course_pages_fixture : classroom
 {
-    stub_providers stubs{g};
-    http::client web{g.executor()};
+    stub_providers stubs{gateway};
+    http::client web{gateway.executor()};
     course_checks checks{web, stubs.url, stubs.url};
-    second_gateway site{g, gateway_stubs{nullptr, {}, &checks}};
-    browser at{g, site.port()};
+    second_gateway site{gateway, gateway_stubs{nullptr, {}, &checks}};
+    test_browser staff_browser{gateway, site.port()};
     std::string csrf;
 
     void sign_in_as(const std::string& role)
     {
-        REQUIRE(g.call("PUT", "/v1/users/" + anna + "/roles", role).status == 200);
-        at.cookies.clear();
-        REQUIRE(at.sign_in("anna@example.org", "123456789").status == 303);
-        csrf = at.csrf();
+        REQUIRE(gateway.call("PUT", "/v1/users/" + anna + "/roles", role).status == 200);
+        staff_browser.cookies.clear();
+        REQUIRE(staff_browser.sign_in("anna@example.org", "123456789").status == 303);
+        csrf = staff_browser.csrf();
     }
 
     page_response submit_connect_form(const std::string& course, const std::string& id,
         const std::string& secret, const std::string& key, const std::string& subscription,
-        bool is_sure = false)
+        bool is_confirmed = false)
     {
         fields form{{"csrf", csrf}, {"course", course}, {"client_id", id}, {"client_secret", secret},
             {"api_key", key}, {"subscription", subscription}};
-        if (is_sure)
-            form.emplace_back("sure", "on");
-        return at.post("/admin/courses/connect", form);
+        if (is_confirmed)
+            form.emplace_back("save_anyway", "on");
+        return staff_browser.post("/admin/courses/connect", form);
     }
     // By the operator's token.
     json_document call_api(const std::string& method, const std::string& target, const std::string& body = {})
     {
-        browser tool(g, site.port());
+        test_browser tool(gateway, site.port());
         json_document out;
         out.text = tool.send(method, target, body, {{"Authorization", std::string("Bearer ") + token}}).text;
         return out;
@@ -163,14 +163,15 @@ struct course_pages_fixture : classroom
     page_response submit_media_form(
         const std::string& step, const std::string& table, const std::string& mark = "")
     {
-        return at.post(
+        return staff_browser.post(
             "/admin/courses/5/media", {{"csrf", csrf}, {"step", step}, {"table", table}, {"mark", mark}});
     }
     page_response submit_rule_form(const std::string& step, const std::string& scope, const std::string& rule,
         const std::string& days = "", const std::string& reason = "")
     {
-        return at.post("/admin/courses/5/rules", {{"csrf", csrf}, {"step", step}, {"place", scope},
-                                                     {"rule", rule}, {"days", days}, {"reason", reason}});
+        return staff_browser.post(
+            "/admin/courses/5/rules", {{"csrf", csrf}, {"step", step}, {"place", scope}, {"rule", rule},
+                                          {"days", days}, {"reason", reason}});
     }
 };
 

@@ -19,7 +19,7 @@ std::string token_of_daemon(const std::string& service)
 // this person, the reason is the route.
 struct daemon_tokens_fixture : all_routes_fixture
 {
-    browser program{g, site.port()};
+    test_browser program{gateway, site.port()};
     std::string emil = add_member("emil@example.net", "555555555", R"({"role": "admin"})");
 
     daemon_tokens_fixture()
@@ -62,22 +62,22 @@ bool is_api_pattern(const std::string& pattern)
 
 TEST_CASE("a daemon's token allows only the routes that its slice declares", "[with-all][slow]")
 {
-    daemon_tokens_fixture s;
-    const auto all = s.every_route();
-    const auto before = s.g.database_snapshot();
+    daemon_tokens_fixture school;
+    const auto all = school.every_route();
+    const auto before = school.gateway.database_snapshot();
     for (const auto& slice : slices::all()) {
         std::size_t opened = 0;
         for (const auto& route : all) {
             if (!is_api_pattern(route.second))
                 continue;
-            for (const auto& actor : {std::string(), s.emil}) {
-                const auto response = s.send_as(
+            for (const auto& actor : {std::string(), school.emil}) {
+                const auto response = school.send_as(
                     token_of_daemon(slice.service), route.first, path_for_pattern(route.second), actor);
                 INFO(slice.service << ": " << route.first << " " << route.second << " for '" << actor
                                    << "' -> " << response.status << " " << response.text);
-                const auto is_it = [&](const slices::api_call& c) {
-                    return c.method == route.first && c.path == route.second &&
-                           (c.as == slices::acting_as::itself) == actor.empty();
+                const auto is_it = [&](const slices::api_call& call) {
+                    return call.method == route.first && call.path == route.second &&
+                           (call.as == slices::acting_as::itself) == actor.empty();
                 };
                 if (std::any_of(slice.calls.begin(), slice.calls.end(), is_it)) {
                     ++opened;
@@ -86,36 +86,38 @@ TEST_CASE("a daemon's token allows only the routes that its slice declares", "[w
                 }
                 else {
                     CHECK(response.status == 403);
-                    CHECK(s.upstream.received.empty());
+                    CHECK(school.upstream.received.empty());
                 }
             }
         }
         INFO(slice.service << " declares a call that is no route");
         CHECK(opened == slice.calls.size());
     }
-    CHECK(s.g.database_snapshot() == before);
+    CHECK(school.gateway.database_snapshot() == before);
 }
 
 // All pages share one authentication path, so each is tested with the tokens that act for users and one of the others
 // in rotation.
 TEST_CASE("outside the API a daemon's token is treated as anonymous", "[with-all][slow]")
 {
-    daemon_tokens_fixture s;
+    daemon_tokens_fixture school;
     std::size_t round = 0;
-    for (const auto& route : s.every_route()) {
+    for (const auto& route : school.every_route()) {
         if (is_api_pattern(route.second))
             continue;
         const auto path = path_for_pattern(route.second);
-        const auto strangers = s.send_as("nobody-has-this-token", route.first, path, {}).status;
+        const auto unknown_token_status =
+            school.send_as("nobody-has-this-token", route.first, path, {}).status;
         const auto& next_service = slices::all()[round++ % slices::all().size()].service;
         for (const auto& slice : slices::all()) {
             if (slice.calls.empty() && slice.service != next_service)
                 continue;
             INFO(slice.service << ": " << route.first << " " << route.second);
-            CHECK(s.send_as(token_of_daemon(slice.service), route.first, path, s.emil).status == strangers);
-            for (const auto& passed_on : s.upstream.received) {
-                CHECK(passed_on.verified_caller().value().who.user_id.is_nil());
-                CHECK(passed_on.verified_caller().value().who.program.empty());
+            CHECK(school.send_as(token_of_daemon(slice.service), route.first, path, school.emil).status ==
+                  unknown_token_status);
+            for (const auto& passed_on : school.upstream.received) {
+                CHECK(passed_on.verified_caller().value().viewer.user_id.is_nil());
+                CHECK(passed_on.verified_caller().value().viewer.program.empty());
             }
         }
     }
@@ -123,29 +125,29 @@ TEST_CASE("outside the API a daemon's token is treated as anonymous", "[with-all
 
 TEST_CASE("a daemon acts only for the users that its slice declares", "[with-all]")
 {
-    daemon_tokens_fixture s;
+    daemon_tokens_fixture school;
     const auto bot = token_of_daemon("telegram-bot");
     const auto monitor = token_of_daemon("monitor");
     const std::string lesson = "/v1/me/lessons/501?course=5";
-    s.g.sql("update accounts.users set telegram_id = 42 where id = '" + s.anna +
-            "'"); // entered by staff, unverified
-    CHECK(s.send_as(bot, "GET", "/v1/me", s.anna).status == 403);
-    s.link_telegram(s.anna);
-    CHECK(s.send_as(bot, "GET", "/v1/me", s.anna).status == 200);
+    school.gateway.sql("update accounts.users set telegram_id = 42 where id = '" + school.anna +
+                       "'"); // entered by staff, unverified
+    CHECK(school.send_as(bot, "GET", "/v1/me", school.anna).status == 403);
+    school.link_telegram(school.anna);
+    CHECK(school.send_as(bot, "GET", "/v1/me", school.anna).status == 200);
 
-    CHECK(s.send_as(monitor, "GET", lesson, s.anna).status == 403);
-    s.site.wiring().canary_student = "anna@example.org";
-    CHECK(s.send_as(monitor, "GET", lesson, s.anna).status == 200);
-    s.site.wiring().canary_student.clear();
-    CHECK(s.send_as(monitor, "GET", lesson, s.anna).status == 403);
+    CHECK(school.send_as(monitor, "GET", lesson, school.anna).status == 403);
+    school.site.wiring().canary_student = "anna@example.org";
+    CHECK(school.send_as(monitor, "GET", lesson, school.anna).status == 200);
+    school.site.wiring().canary_student.clear();
+    CHECK(school.send_as(monitor, "GET", lesson, school.anna).status == 403);
 
     // A call that is declared `as` a student has no other role, no matter who the person is.
-    REQUIRE(s.send_as(bot, "POST", "/v1/me/purchases", s.emil).status == 200);
-    const auto buyer = s.upstream.received.at(0).verified_caller().value().who;
-    CHECK(base::to_string(buyer.user_id) == s.emil);
-    CHECK(buyer.through == "telegram-bot");
+    REQUIRE(school.send_as(bot, "POST", "/v1/me/purchases", school.emil).status == 200);
+    const auto buyer = school.upstream.received.at(0).verified_caller().value().viewer;
+    CHECK(base::to_string(buyer.user_id) == school.emil);
+    CHECK(buyer.via_daemon == "telegram-bot");
     CHECK(buyer.roles == std::set<std::string>{"student"});
 
-    s.site.wiring().daemons.push_back({"a-tool-without-a-slice", base::secret("test-token-of-a-tool")});
-    CHECK(s.send_as("test-token-of-a-tool", "GET", "/v1/me", s.anna).status == 403);
+    school.site.wiring().daemons.push_back({"a-tool-without-a-slice", base::secret("test-token-of-a-tool")});
+    CHECK(school.send_as("test-token-of-a-tool", "GET", "/v1/me", school.anna).status == 403);
 }

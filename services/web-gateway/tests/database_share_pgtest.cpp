@@ -35,24 +35,25 @@ std::set<std::string> statement_counts()
 // The routes of all daemons belong to one fake daemon. Anna is signed in on the site and in the Mini App.
 struct share_fixture : classroom
 {
-    fake_daemon upstream{g.executor()};
-    second_gateway site{g, gateway_stubs{nullptr, {}, nullptr, {daemon_with_all_routes()}}};
+    fake_daemon upstream{gateway.executor()};
+    second_gateway site{gateway, gateway_stubs{nullptr, {}, nullptr, {daemon_with_all_routes()}}};
     user_limits& limits = site.wiring().user_limits;
-    browser visitor{g, site.port()};
-    async::task_group floods{g.executor()};
+    test_browser visitor{gateway, site.port()};
+    async::task_group floods{gateway.executor()};
     std::deque<http::request> flood_requests;
 
     share_fixture()
     {
         site.wiring().urls.has_mini_app = true;
         sign_in();
-        g.sql("insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)"
-              " values (gen_random_uuid(), sha256('" +
-              app_token + "'), '" + anna + "', 'mini_app', now() + interval '1 hour')");
+        gateway.sql(
+            "insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)"
+            " values (gen_random_uuid(), sha256('" +
+            app_token + "'), '" + anna + "', 'mini_app', now() + interval '1 hour')");
     }
     ~share_fixture()
     {
-        g.run([&] { return floods.close(); });
+        gateway.run([&] { return floods.close(); });
     }
 
     upstream_daemon daemon_with_all_routes() const
@@ -87,7 +88,7 @@ struct share_fixture : classroom
                 floods.spawn("flood", flood);
             return *is_full;
         };
-        g.run([&]() -> async::task<void> {
+        gateway.run([&]() -> async::task<void> {
             const bool has_filled = co_await testkit::eventually_async(60s, add_until_full);
             REQUIRE(has_filled);
         });
@@ -115,10 +116,10 @@ TEST_CASE("no route reaches the database or a daemon for a caller whose share is
 {
     share_fixture school;
     const auto daemon = school.daemon_with_all_routes();
-    upstream_client client(school.g.executor(), {daemon});
+    upstream_client client(school.gateway.executor(), {daemon});
     const auto table = with_upstream_routes(school.site.wiring(), client, routes(school.site.wiring()));
     const auto annas_key = bearer(school.create_api_key(school.anna, {"me"}));
-    const header_list annas_cookie{{"Cookie", "__Host-session=" + school.b.token()}};
+    const header_list annas_cookie{{"Cookie", "__Host-session=" + school.browser.token()}};
     REQUIRE(school.visitor.get("/v1/me", annas_key).status == 200); // the first use of a key is recorded
     const auto app_shell = school.visitor.get("/app").text;
     const std::set<std::string> from_memory{"/assets/{file}", "/openapi.yaml", "/language"};
@@ -164,7 +165,7 @@ TEST_CASE("a play link and the bot count as their user, and a signed-in user is 
 {
     share_fixture school;
     school.link_telegram(school.anna);
-    school.g.sql(
+    school.gateway.sql(
         "insert into accounts.play_links (link_id, id_hash, session_id, user_id, course_id, lesson_id, part, expires_at)"
         " select gen_random_uuid(), sha256('" +
         play_secret +
@@ -172,7 +173,7 @@ TEST_CASE("a play link and the bot count as their user, and a signed-in user is 
         " from accounts.sessions where signed_in_by = 'mini_app'");
     auto bot = bearer(token_of_bot);
     bot.emplace_back("X-Actor", school.anna);
-    const header_list annas_cookie{{"Cookie", "__Host-session=" + school.b.token()}};
+    const header_list annas_cookie{{"Cookie", "__Host-session=" + school.browser.token()}};
 
     SECTION("her share is full")
     {
@@ -195,7 +196,7 @@ TEST_CASE("a play link and the bot count as their user, and a signed-in user is 
 TEST_CASE("500 visitors behind one address are all served, also while others there wait for a provider")
 {
     share_fixture school;
-    school.g.run([&]() -> async::task<void> {
+    school.gateway.run([&]() -> async::task<void> {
         const auto wait_for_provider = []() -> async::task<http::response> {
             co_await async::sleep_for(1h);
             co_return http::response();

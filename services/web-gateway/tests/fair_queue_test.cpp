@@ -23,13 +23,13 @@ fair_queue::limits make_limits(std::size_t of_one, std::size_t at_once)
 // Who was served, in this order.
 struct queue_recorder
 {
-    queue_recorder(const fair_queue::limits& l) : shared(l) {}
+    queue_recorder(const fair_queue::limits& limits) : shared(limits) {}
 
-    void enqueue(async::task_group& gate, const std::string& who, bool goes_first = false)
+    void enqueue(async::task_group& gate, const std::string& key, bool goes_first = false)
     {
-        gate.spawn("turn", [this, who, goes_first]() -> async::task<void> {
-            const auto mine = co_await shared.acquire(who, goes_first);
-            served += who;
+        gate.spawn("turn", [this, key, goes_first]() -> async::task<void> {
+            const auto slot = co_await shared.acquire(key, goes_first);
+            served += key;
             peak = std::max(peak, ++now);
             co_await testkit::yield();
             --now;
@@ -47,47 +47,47 @@ struct queue_recorder
 TEST_CASE("a caller who asks thirty times at once keeps others waiting for one turn")
 {
     boost::asio::io_context loop{1};
-    queue_recorder c(make_limits(2, 2));
+    queue_recorder recorder(make_limits(2, 2));
     async::task_group gate(loop.get_executor());
     auto all = [&]() -> async::task<void> {
         for (int i = 0; i < 20; ++i)
-            c.enqueue(gate, "a");
+            recorder.enqueue(gate, "a");
         co_await testkit::yield();
-        c.enqueue(gate, "b");
-        c.enqueue(gate, "c");
-        c.enqueue(gate, "k", true);
+        recorder.enqueue(gate, "b");
+        recorder.enqueue(gate, "c");
+        recorder.enqueue(gate, "k", true);
         co_await gate.close(false);
     };
     testkit::run(loop, all);
-    CHECK(c.served.size() == 23);
-    CHECK(c.peak == 2);
-    CHECK(c.served.find('k') < c.served.find('b')); // goes first
-    CHECK(c.served.find('b') < 8);
-    CHECK(c.served.find('c') < 8);
+    CHECK(recorder.served.size() == 23);
+    CHECK(recorder.peak == 2);
+    CHECK(recorder.served.find('k') < recorder.served.find('b')); // goes first
+    CHECK(recorder.served.find('b') < 8);
+    CHECK(recorder.served.find('c') < 8);
 }
 
 TEST_CASE("without a global limit, only requests of the same caller wait for each other")
 {
     boost::asio::io_context loop{1};
-    queue_recorder c(make_limits(1, 0));
+    queue_recorder recorder(make_limits(1, 0));
     async::task_group gate(loop.get_executor());
     auto all = [&]() -> async::task<void> {
-        for (const auto* who : {"a", "a", "a", "b", "c"})
-            c.enqueue(gate, who);
+        for (const auto* key : {"a", "a", "a", "b", "c"})
+            recorder.enqueue(gate, key);
         co_await gate.close(false);
     };
     testkit::run(loop, all);
-    CHECK(c.served == "abcaa");
-    CHECK(c.peak == 3);
+    CHECK(recorder.served == "abcaa");
+    CHECK(recorder.peak == 3);
 }
 
 TEST_CASE("a timeout or a full queue asks the caller to retry, and leaks no permit")
 {
     boost::asio::io_context loop{1};
-    auto l = make_limits(1, 1);
-    l.max_waiting = 1;
-    l.wait_timeout = 0s;
-    fair_queue shared(l);
+    auto limits = make_limits(1, 1);
+    limits.max_waiting = 1;
+    limits.wait_timeout = 0s;
+    fair_queue shared(limits);
     auto all = [&]() -> async::task<void> {
         {
             const auto held = co_await shared.acquire("a");

@@ -13,14 +13,15 @@ namespace {
 
 const base::secret shared_secret("token-of-the-guest-list-0123");
 
-slices::route make_route(const char* method, const char* path, slices::audience who, const char* scope = "")
+slices::route make_route(
+    const char* method, const char* path, slices::audience audience, const char* scope = "")
 {
     slices::route out;
     out.method = method;
     out.path = path;
-    out.open_to = who;
+    out.open_to = audience;
     out.scope = scope;
-    out.app = who == slices::audience::students && std::string_view(path) != "/guests/moves";
+    out.app = audience == slices::audience::students && std::string_view(path) != "/guests/moves";
     return out;
 }
 
@@ -64,31 +65,31 @@ std::string plain_response(int status, const std::string& body, const std::strin
 
 std::string fragment_response(const std::string& title, const std::string& html, bool is_wide)
 {
-    const auto whole = site::to_response(site::page_part{title, html, is_wide});
-    return plain_response(200, whole.body, "Content-Type: " + std::string(site::part_type) + "\r\n");
+    const auto response = site::to_response(site::page_part{title, html, is_wide});
+    return plain_response(200, response.body, "Content-Type: " + std::string(site::part_type) + "\r\n");
 }
 
 fake_daemon::fake_daemon(async::executor ex)
-    : next([](wire::peer& p, const received_request&) -> async::task<void> {
-          co_await p.send(plain_response(200, "at home"));
+    : next([](wire::peer& peer, const received_request&) -> async::task<void> {
+          co_await peer.send(plain_response(200, "at home"));
       }),
-      server_(ex, [this](wire::peer& p, int) { return serve(p); })
+      server_(ex, [this](wire::peer& peer, int) { return serve(peer); })
 {}
 
-async::task<void> fake_daemon::serve(wire::peer& p)
+async::task<void> fake_daemon::serve(wire::peer& peer)
 {
     for (;;) {
-        received_request one;
-        one.head = co_await p.read_until("\r\n\r\n");
-        if (one.head.empty())
+        received_request request;
+        request.head = co_await peer.read_until("\r\n\r\n");
+        if (request.head.empty())
             co_return;
-        one.method = one.head.substr(0, one.head.find(' '));
-        const auto at = one.method.size() + 1;
-        one.target = one.head.substr(at, one.head.find(' ', at) - at);
-        if (const auto length = one.header("Content-Length"); !length.empty())
-            one.body = co_await p.read_bytes(std::stoul(length));
-        received.push_back(one);
-        co_await next(p, one);
+        request.method = request.head.substr(0, request.head.find(' '));
+        const auto at = request.method.size() + 1;
+        request.target = request.head.substr(at, request.head.find(' ', at) - at);
+        if (const auto length = request.header("Content-Length"); !length.empty())
+            request.body = co_await peer.read_bytes(std::stoul(length));
+        received.push_back(request);
+        co_await next(peer, request);
     }
 }
 

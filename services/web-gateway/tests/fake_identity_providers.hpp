@@ -62,17 +62,17 @@ public:
 private:
     static http::server_settings settings()
     {
-        http::server_settings s;
-        s.access_log = false;
-        return s;
+        http::server_settings out;
+        out.access_log = false;
+        return out;
     }
 
     std::vector<http::route> route_table()
     {
         const auto by =
-            [this](http::response (fake_identity_providers::*what)(http::request&)) -> http::handler {
-            return [this, what](http::request& request) -> async::task<http::response> {
-                co_return is_down ? http::response::text(503, "") : (this->*what)(request);
+            [this](http::response (fake_identity_providers::*serve)(http::request&)) -> http::handler {
+            return [this, serve](http::request& request) -> async::task<http::response> {
+                co_return is_down ? http::response::text(503, "") : (this->*serve)(request);
             };
         };
         return {{"GET", "/.well-known/openid-configuration", by(&fake_identity_providers::serve_discovery)},
@@ -98,13 +98,13 @@ private:
     http::response serve_token(http::request& request)
     {
         const auto form = http::query::parse(request.body);
-        const auto who = people.find(form.get("code").value_or(""));
-        if (who == people.end() || !is_pkce_verifier(form.get("code_verifier").value_or("")))
+        const auto person = people.find(form.get("code").value_or(""));
+        if (person == people.end() || !is_pkce_verifier(form.get("code_verifier").value_or("")))
             return http::response::json(400, {{"error", "invalid_grant"}});
         const auto now = std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch());
         nlohmann::json claims{{"iss", url}, {"aud", form.get("client_id").value_or("")}, {"nonce", nonce},
             {"iat", now.count()}, {"exp", now.count() + 600}};
-        claims.update(who->second);
+        claims.update(person->second);
         return http::response::json(200, {{"id_token", provider_signer(key).sign_token(claims)}});
     }
     http::response serve_stepik_token(http::request& request)
@@ -154,32 +154,32 @@ private:
 
 inline http::client_settings no_breaker_settings()
 {
-    http::client_settings s;
-    s.circuit_after = 1000;
-    return s;
+    http::client_settings out;
+    out.circuit_after = 1000;
+    return out;
 }
 
 // A gateway with all sign-in methods enabled.
 class site_with_providers
 {
 public:
-    running_gateway g;
-    fake_identity_providers stubs{g};
-    http::client web{g.executor(), no_breaker_settings()};
+    running_gateway gateway;
+    fake_identity_providers stubs{gateway};
+    http::client web{gateway.executor(), no_breaker_settings()};
     provider_settings settings = all_providers_enabled();
     identity_providers providers{web, settings};
-    second_gateway site{g, gateway_stubs{&providers, settings}};
+    second_gateway site{gateway, gateway_stubs{&providers, settings}};
 
-    browser new_browser() { return browser(g, site.port()); }
+    test_browser new_browser() { return test_browser(gateway, site.port()); }
 
     std::string add_account(const std::string& email, const std::string& code)
     {
-        return g.add_user_with_code(email, code, R"(, "locale": "en")");
+        return gateway.add_user_with_code(email, code, R"(, "locale": "en")");
     }
 
     // Completes the provider redirect as the user that `code` identifies.
     page_response complete_callback(
-        const std::string& provider, const page_response& away, browser& client, const std::string& code)
+        const std::string& provider, const page_response& away, test_browser& client, const std::string& code)
     {
         REQUIRE(away.status == 303);
         const auto location = away.header("Location");
@@ -189,20 +189,20 @@ public:
             "/login/" + provider + "/callback?state=" + sent.get("state").value_or("") + "&code=" + code;
         return client.get(last_callback);
     }
-    page_response sign_in(
-        const std::string& provider, browser& client, const std::string& code, const std::string& next = {})
+    page_response sign_in(const std::string& provider, test_browser& client, const std::string& code,
+        const std::string& next = {})
     {
         return complete_callback(provider,
             client.get("/login/" + provider + (next.empty() ? "" : "?next=" + base::percent_encode(next))),
             client, code);
     }
-    page_response link(const std::string& provider, browser& client, const std::string& code)
+    page_response link(const std::string& provider, test_browser& client, const std::string& code)
     {
         const auto csrf = client.csrf();
         return complete_callback(provider,
             client.post("/profile/identities/" + provider + "/link", {{"csrf", csrf}}), client, code);
     }
-    page_response unlink(const std::string& provider, browser& client)
+    page_response unlink(const std::string& provider, test_browser& client)
     {
         return client.post("/profile/identities/" + provider + "/unlink", {{"csrf", client.csrf()}});
     }

@@ -21,25 +21,25 @@ using namespace std::chrono_literals;
 
 namespace {
 
-events::outgoing to_outgoing(const events::envelope& e)
+events::outgoing to_outgoing(const events::envelope& envelope)
 {
     events::outgoing out;
-    out.message_id = base::to_string(e.id);
-    out.type = e.type;
-    out.routing_key = e.routing_key();
-    out.correlation_id = e.correlation_id;
-    out.body = e.serialize();
+    out.message_id = base::to_string(envelope.id);
+    out.type = envelope.type;
+    out.routing_key = envelope.routing_key();
+    out.correlation_id = envelope.correlation_id;
+    out.body = envelope.serialize();
     return out;
 }
 
 events::envelope lesson_passed_event(std::int64_t lesson)
 {
-    events::lesson_passed e;
-    e.course_id = 5;
-    e.stepik_user_id = 900;
-    e.lesson_id = lesson;
-    e.latest_passed_at = e.seen_at = base::now();
-    return events::wrap("stepik-sync", e);
+    events::lesson_passed passed;
+    passed.course_id = 5;
+    passed.stepik_user_id = 900;
+    passed.lesson_id = lesson;
+    passed.latest_passed_at = passed.seen_at = base::now();
+    return events::wrap("stepik-sync", passed);
 }
 
 std::string numbered_uuid(int number)
@@ -124,16 +124,16 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         const auto nothing = co_await parked.list();
         CHECK(nothing.empty());
         const auto put_aside = [&](int number, const std::string& reason) -> async::task<void> {
-            amqp::copy c;
-            c.queue = broker.settings().prefix + ".web-gateway.event-log.dead";
+            amqp::copy copy;
+            copy.queue = broker.settings().prefix + ".web-gateway.event-log.dead";
             auto event = lesson_passed_event(number);
             event.id = base::parse_uuid(numbered_uuid(number)).value();
-            c.message_id = base::to_string(event.id);
-            c.type = "lesson_passed";
-            c.body = event.serialize();
-            c.headers = {{"x-reason", reason}, {"x-last-error", "it broke"},
+            copy.message_id = base::to_string(event.id);
+            copy.type = "lesson_passed";
+            copy.body = event.serialize();
+            copy.headers = {{"x-reason", reason}, {"x-last-error", "it broke"},
                 {"x-first-failed-at", "2026-01-02T03:04:0" + std::to_string(number) + ".000000Z"}};
-            const auto sent = co_await publisher.publish_copy(c);
+            const auto sent = co_await publisher.publish_copy(copy);
             CHECK(sent == events::delivery::confirmed);
         };
         const std::string first_cause = "a lesson is missing";
@@ -151,8 +151,8 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         CHECK(queues[0].first == "web-gateway.event-log");
         CHECK(queues[0].second == 6);
         const std::string queue = "web-gateway.event-log";
-        const auto find = [&](std::string expected, dead_letter_filter wanted) -> async::task<void> {
-            const auto found = co_await parked.search(queue, wanted);
+        const auto find = [&](std::string expected, dead_letter_filter filter) -> async::task<void> {
+            const auto found = co_await parked.search(queue, filter);
             std::string ids;
             for (const auto& m : found.messages)
                 ids += m.message_id.substr(35);
@@ -178,11 +178,11 @@ TEST_CASE("dead letters are searched by cause, time, course and student, and red
         co_await find("", which);
         which = {};
         which.ids = {numbered_uuid(2)};
-        const auto one = co_await parked.search(queue, which);
-        REQUIRE(one.messages.size() == 1);
-        CHECK(one.messages[0].reason == first_cause);
-        CHECK(one.messages[0].error == "it broke");
-        CHECK(one.messages[0].lesson_id == 2);
+        const auto result = co_await parked.search(queue, which);
+        REQUIRE(result.messages.size() == 1);
+        CHECK(result.messages[0].reason == first_cause);
+        CHECK(result.messages[0].error == "it broke");
+        CHECK(result.messages[0].lesson_id == 2);
 
         std::vector<std::string> ids{numbered_uuid(2), numbered_uuid(5)};
         co_await parked.redrive(queue, ids);

@@ -6,12 +6,12 @@ using namespace coursegate::web_gateway;
 
 TEST_CASE("an event log cursor survives a round trip through the client")
 {
-    feed_cursor p;
-    p.after = {18446744073709551615ULL, 42};
-    auto back = parse_feed_cursor(to_string(p));
+    feed_cursor cursor;
+    cursor.after = {18446744073709551615ULL, 42};
+    auto back = parse_feed_cursor(to_string(cursor));
     REQUIRE(back.has_value());
-    CHECK(back->after == p.after);
-    CHECK(to_string(p) == "18446744073709551615.42");
+    CHECK(back->after == cursor.after);
+    CHECK(to_string(cursor) == "18446744073709551615.42");
     for (const auto* text :
         {"", ".", "1", "1.", ".1", "1.2.", "1.2.9.5.4", "1.-2", "x.1", "1.2 ", "18446744073709551616.1"})
         CHECK_FALSE(parse_feed_cursor(text).has_value());
@@ -21,12 +21,12 @@ TEST_CASE("an event log cursor survives a round trip through the client")
 
 TEST_CASE("a cursor remembers which transactions ran when the stream began, until the log is beyond them")
 {
-    feed_cursor p;
-    p.after = {10, 0};
-    p.started_at = 14;
-    p.running = {10, 12};
-    CHECK(to_string(p) == "10.0.14.10.12");
-    auto back = parse_feed_cursor(to_string(p));
+    feed_cursor cursor;
+    cursor.after = {10, 0};
+    cursor.started_at = 14;
+    cursor.running = {10, 12};
+    CHECK(to_string(cursor) == "10.0.14.10.12");
+    auto back = parse_feed_cursor(to_string(cursor));
     REQUIRE(back.has_value());
     CHECK_FALSE(back->existed_at_start({10, 5})); // was not committed yet
     CHECK(back->existed_at_start({11, 6}));

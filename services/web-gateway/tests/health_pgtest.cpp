@@ -12,7 +12,7 @@ struct failed_grants_fixture : classroom
     {
         set_grant(502, "failed");
         set_grant(504, "failed");
-        g.sql(R"(
+        gateway.sql(R"(
     update fixture.v_grants set provider_reason = 'user <not> found', updated_at = now();
     update fixture.v_grants set next_attempt_at = now() + interval '5 minutes'
     where lesson_id = 502;insert into fixture.v_audits
@@ -22,7 +22,8 @@ struct failed_grants_fixture : classroom
     // Signs Anna in with one more role.
     void sign_in_as(const std::string& role)
     {
-        REQUIRE(g.call("PUT", "/v1/users/" + anna + "/roles", R"({"role": ")" + role + "\"}").status == 200);
+        REQUIRE(gateway.call("PUT", "/v1/users/" + anna + "/roles", R"({"role": ")" + role + "\"}").status ==
+                200);
         sign_in();
     }
 
@@ -37,9 +38,9 @@ struct failed_grants_fixture : classroom
 
 TEST_CASE("failed grants are grouped by cause, with the affected students")
 {
-    failed_grants_fixture c;
-    c.sign_in_as("support");
-    const auto page = c.b.get("/admin/problems");
+    failed_grants_fixture school;
+    school.sign_in_as("support");
+    const auto page = school.browser.get("/admin/problems");
     CHECK(page.status == 200);
     CHECK(page.contains("user &lt;not&gt; found"));
     CHECK_FALSE(page.contains("<not>"));
@@ -49,19 +50,19 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
     CHECK(page.contains("Missing in Boomstream: 3; unexpected: 1; expiring too early: 2."));
     CHECK(page.contains("Earned videos that are ready: "));
     CHECK_FALSE(page.contains("/admin/problems/audits")); // support is read-only
-    const auto people = c.b.get(failed_grants_fixture::failures_page_url("5", "person"));
+    const auto people = school.browser.get(failed_grants_fixture::failures_page_url("5", "person"));
     CHECK(people.contains("anna@example.org"));
     CHECK(people.contains("Tasks")); // the lesson
     CHECK_FALSE(people.contains("Loops"));
     CHECK_FALSE(people.contains("Retry all"));
-    CHECK(c.b.get("/admin/problems/failures?course=5&for=nobody").status == 400);
+    CHECK(school.browser.get("/admin/problems/failures?course=5&for=nobody").status == 400);
 
-    c.g.sql(R"(
+    school.gateway.sql(R"(
     update fixture.v_course_health set ok = false, problems = '{The token is refused.}';
     insert into fixture.v_course_health (course_id, ok, problems) select 5, false, '{The token is refused.}'
     where not exists (select 1 from fixture.v_course_health);
     update fixture.v_provider_health set ok = false, problem = 'The key is refused.')");
-    const auto bad = c.b.get("/admin/problems");
+    const auto bad = school.browser.get("/admin/problems");
     CHECK(bad.contains("<p>The token is refused."));
     CHECK(bad.contains("<p>The key is refused."));
     CHECK(bad.contains("Progress cannot be synced from Stepik"));
@@ -69,14 +70,14 @@ TEST_CASE("failed grants are grouped by cause, with the affected students")
 
 TEST_CASE("staff read Boomstream's errors as sentences")
 {
-    failed_grants_fixture c;
-    c.sign_in_as("support");
-    c.g.sql("update fixture.v_grants set next_attempt_at = now() + interval '5 minutes'");
+    failed_grants_fixture school;
+    school.sign_in_as("support");
+    school.gateway.sql("update fixture.v_grants set next_attempt_at = now() + interval '5 minutes'");
     const auto check = [&](const std::string& stored, const char* sentence) {
-        c.g.sql("update fixture.v_grants set provider_reason = '" + stored + "'");
-        for (const std::string& path : std::vector<std::string>{
-                 "/admin/problems", "/admin/grants", "/admin/students/" + c.anna + "?course=5&lesson=502"})
-            CHECK_THAT(c.b.get(path).text, Catch::Contains(sentence) && !Catch::Contains(stored));
+        school.gateway.sql("update fixture.v_grants set provider_reason = '" + stored + "'");
+        for (const std::string& path : std::vector<std::string>{"/admin/problems", "/admin/grants",
+                 "/admin/students/" + school.anna + "?course=5&lesson=502"})
+            CHECK_THAT(school.browser.get(path).text, Catch::Contains(sentence) && !Catch::Contains(stored));
     };
     check("HTTP 502", "Boomstream is having a temporary problem.");
     check("POST boomstream.com: connection refused", "Boomstream is not responding.");
@@ -86,16 +87,16 @@ TEST_CASE("staff read Boomstream's errors as sentences")
 
 TEST_CASE("Health says that no action is needed only if a retry is known to help", "[with-all]")
 {
-    failed_grants_fixture c;
-    c.g.add_course(6); // it has no other problems
-    REQUIRE(
-        c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "author", "course_id": 6})").status ==
-        200);
-    c.sign_in();
+    failed_grants_fixture school;
+    school.gateway.add_course(6); // it has no other problems
+    REQUIRE(school.gateway
+                .call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "author", "course_id": 6})")
+                .status == 200);
+    school.sign_in();
     const auto needs_nothing = [&](const std::string& error) {
-        c.g.sql("update fixture.v_grants set course_id = 6, provider_reason = '" + error +
-                "' where lesson_id = 502");
-        return c.b.get("/admin/problems").contains("No action is needed.");
+        school.gateway.sql("update fixture.v_grants set course_id = 6, provider_reason = '" + error +
+                           "' where lesson_id = 502");
+        return school.browser.get("/admin/problems").contains("No action is needed.");
     };
     CHECK(needs_nothing("Temporary error"));
     CHECK_FALSE(needs_nothing("Buyer limit exceeded"));
@@ -104,16 +105,16 @@ TEST_CASE("Health says that no action is needed only if a retry is known to help
 
 TEST_CASE("Health is green only on current counts without an overdue or a queued video", "[with-all]")
 {
-    classroom c;
-    c.g.add_course(6); // it has no other problems
-    REQUIRE(
-        c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "author", "course_id": 6})").status ==
-        200);
-    c.sign_in();
-    c.g.sql("update fixture.v_course_health set last_good_sweep_at = now()");
+    classroom school;
+    school.gateway.add_course(6); // it has no other problems
+    REQUIRE(school.gateway
+                .call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "author", "course_id": 6})")
+                .status == 200);
+    school.sign_in();
+    school.gateway.sql("update fixture.v_course_health set last_good_sweep_at = now()");
     const auto health_after = [&](const std::string& change) {
-        c.g.sql(change);
-        return c.b.get("/admin/problems").text;
+        school.gateway.sql(change);
+        return school.browser.get("/admin/problems").text;
     };
     using Catch::Contains;
     const auto count = [](const std::string& age) {
@@ -135,259 +136,273 @@ TEST_CASE("Health is green only on current counts without an overdue or a queued
 
 TEST_CASE("the device limit is shown to the student and staff, and one button raises it")
 {
-    classroom c;
-    c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna +
-            "', 5, 'SAAAAAAAA', now(), false)");
-    c.sign_in();
-    const auto lesson = c.b.get("/lessons/501?course=5");
+    classroom school;
+    school.gateway.sql("insert into fixture.v_exhausted_activations values ('" + school.anna +
+                       "', 5, 'SAAAAAAAA', now(), false)");
+    school.sign_in();
+    const auto lesson = school.browser.get("/lessons/501?course=5");
     CHECK(lesson.contains("It plays only on devices you have already used"));
     CHECK(lesson.contains("Watch")); // there it still does
-    const auto key = c.create_api_key(c.anna, {"me", "read", "grants"});
-    CHECK(has(c.call_with_key(key, "GET", "/v1/me/lessons/501?course=5").at("/sentence"),
+    const auto key = school.create_api_key(school.anna, {"me", "read", "grants"});
+    CHECK(has(school.call_with_key(key, "GET", "/v1/me/lessons/501?course=5").at("/sentence"),
         "reached the device limit"));
-    CHECK(has(c.g.call("GET", "/v1/access-explanation?user=anna@example.org&lesson=501&lang=en")
+    CHECK(has(school.gateway.call("GET", "/v1/access-explanation?user=anna@example.org&lesson=501&lang=en")
                   .at("/student/sentence"),
         "reached the device limit"));
-    CHECK_FALSE(c.b.get("/lessons/504?course=5").contains("reached the device limit"));
+    CHECK_FALSE(school.browser.get("/lessons/504?course=5").contains("reached the device limit"));
 
-    REQUIRE(c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "ops"})").status == 200);
-    const auto page = c.b.get("/admin/problems");
+    REQUIRE(school.gateway.call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "ops"})").status ==
+            200);
+    const auto page = school.browser.get("/admin/problems");
     CHECK(page.contains("Anna has reached the Boomstream device limit and cannot watch on a new device"));
-    const auto reported = c.call_with_key(key, "GET", "/v1/problems");
+    const auto reported = school.call_with_key(key, "GET", "/v1/problems");
     CHECK(reported.at("/problems/0/kind") == "devices");
     CHECK(reported.at("/problems/0/email") == "anna@example.org");
-    const auto pressed = c.b.post(
-        "/admin/problems/devices", {{"csrf", page.hidden_field("csrf")}, {"user", c.anna}, {"course", "5"}});
+    const auto pressed = school.browser.post("/admin/problems/devices",
+        {{"csrf", page.hidden_field("csrf")}, {"user", school.anna}, {"course", "5"}});
     CHECK(pressed.header("Location") == "/admin/problems?done=devices");
-    CHECK(c.g.last_event("device_reset_requested").at("/data/user_id") == c.anna);
-    CHECK_FALSE(c.g.last_event("device_reset_requested").has("/data/lesson_id"));
+    CHECK(school.gateway.last_event("device_reset_requested").at("/data/user_id") == school.anna);
+    CHECK_FALSE(school.gateway.last_event("device_reset_requested").has("/data/lesson_id"));
 
-    const auto given =
-        c.call_with_key(key, "POST", "/v1/device-resets", R"({"user": "anna@example.org", "course": 5})");
-    CHECK(given.status == 202);
-    CHECK(c.call_with_key(key, "GET", given.at("/poll_path")).at("/state") == "pending");
-    c.g.sql("insert into fixture.v_buyer_requests values ('" + given.at("/request_id") + "', '" + c.anna +
-            "', 5, 'done', 'More devices were allowed.', now())");
-    CHECK(c.call_with_key(key, "GET", given.at("/poll_path")).at("/state") == "done");
+    const auto reset = school.call_with_key(
+        key, "POST", "/v1/device-resets", R"({"user": "anna@example.org", "course": 5})");
+    CHECK(reset.status == 202);
+    CHECK(school.call_with_key(key, "GET", reset.at("/poll_path")).at("/state") == "pending");
+    school.gateway.sql("insert into fixture.v_buyer_requests values ('" + reset.at("/request_id") + "', '" +
+                       school.anna + "', 5, 'done', 'More devices were allowed.', now())");
+    CHECK(school.call_with_key(key, "GET", reset.at("/poll_path")).at("/state") == "done");
 }
 
 TEST_CASE("operators pause Boomstream updates, and everybody sees when, by whom and why")
 {
-    classroom c;
-    c.set_grant(502, "pending");
-    c.sign_in();
+    classroom school;
+    school.set_grant(502, "pending");
+    school.sign_in();
     const std::string pause = R"({"paused": true, "reason": "they move"})";
-    const auto key = c.create_api_key(c.anna, {"read", "grants"});
-    CHECK(
-        c.call_with_key(key, "PUT", "/v1/boomstream/write-pause", pause).error_summary() == "403 forbidden ");
-    CHECK(c.g.call("GET", "/v1/boomstream/write-pause").at("/paused") == "false");
+    const auto key = school.create_api_key(school.anna, {"read", "grants"});
+    CHECK(school.call_with_key(key, "PUT", "/v1/boomstream/write-pause", pause).error_summary() ==
+          "403 forbidden ");
+    CHECK(school.gateway.call("GET", "/v1/boomstream/write-pause").at("/paused") == "false");
 
-    REQUIRE(c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "ops"})").status == 200);
-    c.g.sql("insert into fixture.v_waiting_calls values (5, 3, 1, 0)");
-    const auto form = [&](const std::string& what) {
-        return fields{{"csrf", c.b.csrf()}, {"what", what}, {"reason", "they move"}};
+    REQUIRE(school.gateway.call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "ops"})").status ==
+            200);
+    school.gateway.sql("insert into fixture.v_waiting_calls values (5, 3, 1, 0)");
+    const auto form = [&](const std::string& action) {
+        return fields{{"csrf", school.browser.csrf()}, {"what", action}, {"reason", "they move"}};
     };
-    CHECK(c.b.post("/admin/problems/write-pause", form("pause")).header("Location") ==
+    CHECK(school.browser.post("/admin/problems/write-pause", form("pause")).header("Location") ==
           "/admin/problems?done=writes");
-    CHECK(c.g.last_audit().at("/action") == "boomstream.pause");
-    CHECK(c.g.last_audit().at("/reason") == "they move");
-    const auto page = c.b.get("/admin/problems");
+    CHECK(school.gateway.last_audit().at("/action") == "boomstream.pause");
+    CHECK(school.gateway.last_audit().at("/reason") == "they move");
+    const auto page = school.browser.get("/admin/problems");
     CHECK(page.contains("paused by anna@example.org ("));
     CHECK(page.contains("): they move"));
     CHECK(page.contains("3 videos are queued for unlocking. 1 other update is pending."));
-    const auto now = c.call_with_key(key, "PUT", "/v1/boomstream/write-pause", pause); // idempotent
+    const auto now = school.call_with_key(key, "PUT", "/v1/boomstream/write-pause", pause); // idempotent
     CHECK(now.at("/by") == "anna@example.org");
     CHECK(now.at("/waiting/unlock_count") == "3");
-    CHECK(c.g.count_rows("accounts.audit_log where action = 'boomstream.pause'") == 1);
+    CHECK(school.gateway.count_rows("accounts.audit_log where action = 'boomstream.pause'") == 1);
     // For the student it is a wait, no failure.
-    const auto lesson = c.b.get("/lessons/502?course=5");
+    const auto lesson = school.browser.get("/lessons/502?course=5");
     CHECK(lesson.contains("unlocking"));
     CHECK(lesson.contains("due to Boomstream maintenance"));
 
-    c.b.post("/admin/problems/write-pause", form("resume"));
-    CHECK(c.g.call("GET", "/v1/boomstream/write-pause").at("/paused") == "false");
-    CHECK_FALSE(c.b.get("/lessons/502?course=5").contains("due to Boomstream maintenance"));
+    school.browser.post("/admin/problems/write-pause", form("resume"));
+    CHECK(school.gateway.call("GET", "/v1/boomstream/write-pause").at("/paused") == "false");
+    CHECK_FALSE(school.browser.get("/lessons/502?course=5").contains("due to Boomstream maintenance"));
 }
 
 TEST_CASE("an author can import or ignore external buyers only for their own students")
 {
-    classroom c;
-    REQUIRE(
-        c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "author", "course_id": 5})").status ==
-        200);
-    c.g.add_user("other@example.net");
-    c.g.sql(R"(
+    classroom school;
+    REQUIRE(school.gateway
+                .call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "author", "course_id": 5})")
+                .status == 200);
+    school.gateway.add_user("other@example.net");
+    school.gateway.sql(R"(
     insert into fixture.v_external_buyers values
       ('00000000-0000-7000-8000-000000000001', 5, 'SAAAAAAAA', 'Anna@example.org', null, false, now()),
       ('00000000-0000-7000-8000-000000000002', 5, 'SBBBBBBBB', 'other@example.net', now(), false, now());
     insert into fixture.v_audit_findings values (5, 'external_buyers', '', 2, '', now()))");
-    c.sign_in();
-    const auto trouble = c.b.get("/admin/problems");
-    CHECK(trouble.contains("Boomstream has 2 buyers created outside Coursegate."));
-    const auto page = c.b.get("/admin/problems/external-buyers?course=5");
+    school.sign_in();
+    const auto problems_page = school.browser.get("/admin/problems");
+    CHECK(problems_page.contains("Boomstream has 2 buyers created outside Coursegate."));
+    const auto page = school.browser.get("/admin/problems/external-buyers?course=5");
     CHECK(page.contains("1 of them matches an existing student."));
     CHECK(page.contains("Hello")); // what it opens
 
     const auto csrf = page.hidden_field("csrf");
-    c.b.post("/admin/problems/external-buyers", {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"},
-                                                    {"what", "take"}, {"reason", "paid before"}});
-    CHECK(c.g.count_events("buyer_import_requested") == 1); // the other account is none of this author's
-    const auto event = c.g.last_event("buyer_import_requested");
-    CHECK(event.at("/data/user_id") == c.anna);
+    school.browser.post(
+        "/admin/problems/external-buyers", {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"},
+                                               {"what", "take"}, {"reason", "paid before"}});
+    CHECK(school.gateway.count_events("buyer_import_requested") ==
+          1); // the other account is none of this author's
+    const auto event = school.gateway.last_event("buyer_import_requested");
+    CHECK(event.at("/data/user_id") == school.anna);
     CHECK(event.at("/data/resolution") == "keep");
 
-    const auto key = c.create_api_key(c.anna, {"read", "grants"});
-    const auto list = c.call_with_key(key, "GET", "/v1/courses/5/external-buyers");
+    const auto key = school.create_api_key(school.anna, {"read", "grants"});
+    const auto list = school.call_with_key(key, "GET", "/v1/courses/5/external-buyers");
     CHECK(list.at("/count") == "2");
     CHECK(list.at("/buyers/1/user_id") == "null");
-    const std::string one = "/v1/courses/5/external-buyers/resolve";
-    CHECK(c.call_with_key(key, "POST", one,
-               R"({"resolution": "rules", "buyer": "00000000-0000-7000-8000-000000000002", "reason": "x"})")
-              .error_summary() == "404 user_not_found buyer");
-    CHECK(c.call_with_key(key, "POST", one, R"({"resolution": "leave", "reason": "theirs"})")
+    const std::string resolve_path = "/v1/courses/5/external-buyers/resolve";
+    CHECK(
+        school
+            .call_with_key(key, "POST", resolve_path,
+                R"({"resolution": "rules", "buyer": "00000000-0000-7000-8000-000000000002", "reason": "x"})")
+            .error_summary() == "404 user_not_found buyer");
+    CHECK(school.call_with_key(key, "POST", resolve_path, R"({"resolution": "leave", "reason": "theirs"})")
               .size("/requests") == 1);
-    CHECK(c.g.last_event("buyer_import_requested").at("/data/resolution") == "leave");
+    CHECK(school.gateway.last_event("buyer_import_requested").at("/data/resolution") == "leave");
 
     // The page waits for the result, and shows a refusal.
     const std::string result = "/admin/problems/external-buyers?done=import&course=5";
-    CHECK(c.b.get(result).header("Refresh") == "2");
-    c.g.sql("insert into fixture.v_buyer_requests values ('" + event.at("/data/request_id") + "', '" +
-            c.anna + "', 5, 'refused', 'The student was not found.', now())");
-    const auto refused = c.b.get(result);
+    CHECK(school.browser.get(result).header("Refresh") == "2");
+    school.gateway.sql("insert into fixture.v_buyer_requests values ('" + event.at("/data/request_id") +
+                       "', '" + school.anna + "', 5, 'refused', 'The student was not found.', now())");
+    const auto refused = school.browser.get(result);
     CHECK(refused.contains("anna@example.org. The student was not found."));
     CHECK(refused.header("Refresh").empty());
 
     // In a single subscription with several lessons, nobody knows which video there is to keep.
-    c.g.sql("update catalog.lesson_media set subscription_code = 'SAAAAAAAA';"
-            "update catalog.subscriptions set kind = 'single'");
-    const auto single = c.b.get("/admin/problems/external-buyers?course=5");
+    school.gateway.sql("update catalog.lesson_media set subscription_code = 'SAAAAAAAA';"
+                       "update catalog.subscriptions set kind = 'single'");
+    const auto single = school.browser.get("/admin/problems/external-buyers?course=5");
     CHECK(single.contains("one video; Boomstream does not say which"));
     CHECK(single.contains(R"(value="rules" checked)"));
     CHECK_FALSE(single.contains(R"(value="keep")"));
-    CHECK(c.call_with_key(key, "POST", one, R"({"resolution": "keep", "reason": "x"})")
+    CHECK(school.call_with_key(key, "POST", resolve_path, R"({"resolution": "keep", "reason": "x"})")
             .error_summary()
             .ends_with(" resolution"));
-    c.b.post("/admin/problems/external-buyers",
+    school.browser.post("/admin/problems/external-buyers",
         {{"csrf", csrf}, {"course", "5"}, {"by_rules", "00000000-0000-7000-8000-000000000001"},
             {"reason", "x"}});
-    CHECK(c.g.last_event("buyer_import_requested").at("/data/resolution") == "rules");
-    CHECK_FALSE(c.b.get(result).contains("Not imported"));
+    CHECK(school.gateway.last_event("buyer_import_requested").at("/data/resolution") == "rules");
+    CHECK_FALSE(school.browser.get(result).contains("Not imported"));
 }
 
 TEST_CASE("authorized staff retry all grants of a cause, with a reason")
 {
-    failed_grants_fixture c;
-    c.sign_in_as("ops");
-    const auto csrf = c.b.csrf();
+    failed_grants_fixture school;
+    school.sign_in_as("ops");
+    const auto csrf = school.browser.csrf();
     const fields form{{"csrf", csrf}, {"course", "5"}, {"for", "person"}, {"cause", "user <not> found"}};
     // The lesson failed in a second subscription, too: it is requested once.
-    c.g.sql(R"(
+    school.gateway.sql(R"(
     insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, cause,
         priority, attempts, provider_reason, updated_at) select gen_random_uuid(), user_id, course_id, lesson_id,
       'other', state, cause, priority, attempts, provider_reason, updated_at from fixture.v_grants
     where lesson_id = 504)");
     auto with_reason = form;
     with_reason.emplace_back("reason", "the account is there now");
-    const auto before = c.g.database_snapshot();
-    const auto without = c.b.post("/admin/problems/failures", form);
+    const auto before = school.gateway.database_snapshot();
+    const auto without = school.browser.post("/admin/problems/failures", form);
     CHECK(without.status == 400);
     CHECK(without.contains("Reason: this field is required."));
     auto too_long = form;
     too_long.emplace_back("reason", std::string(501, 'x'));
-    CHECK(c.b.post("/admin/problems/failures", too_long).contains("This text is too long."));
+    CHECK(school.browser.post("/admin/problems/failures", too_long).contains("This text is too long."));
     auto of_nobody = with_reason;
     of_nobody[1].second = "77"; // no such course
-    c.b.post("/admin/problems/failures", of_nobody);
-    CHECK(c.g.database_snapshot() == before);
+    school.browser.post("/admin/problems/failures", of_nobody);
+    CHECK(school.gateway.database_snapshot() == before);
 
-    const auto done = c.b.post("/admin/problems/failures", with_reason);
+    const auto done = school.browser.post("/admin/problems/failures", with_reason);
     CHECK(done.header("Location") == "/admin/problems?done=retried");
-    CHECK(c.b.get("/admin/problems?done=retried").contains("Retrying."));
-    CHECK(c.g.count_events("grant_requested") == 1);
-    const auto event = c.g.last_event("grant_requested");
+    CHECK(school.browser.get("/admin/problems?done=retried").contains("Retrying."));
+    CHECK(school.gateway.count_events("grant_requested") == 1);
+    const auto event = school.gateway.last_event("grant_requested");
     CHECK(event.at("/data/lesson_id") == "504");
-    CHECK(event.at("/data/actor") == "user/" + c.anna);
-    CHECK(c.g.last_audit().at("/reason") == "the account is there now");
+    CHECK(event.at("/data/actor") == "user/" + school.anna);
+    CHECK(school.gateway.last_audit().at("/reason") == "the account is there now");
 
-    const auto audit = c.b.post("/admin/problems/audits",
+    const auto audit = school.browser.post("/admin/problems/audits",
         {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "to be sure"}});
     CHECK(audit.header("Location") == "/admin/problems?done=audit");
-    CHECK(c.g.last_event("audit_requested").at("/data/dry_run") == "true");
-    c.b.post("/admin/problems/audits",
+    CHECK(school.gateway.last_event("audit_requested").at("/data/dry_run") == "true");
+    school.browser.post("/admin/problems/audits",
         {{"csrf", csrf}, {"course", "5"}, {"what", "repair"}, {"reason", "mend it"}});
-    CHECK(c.g.last_event("audit_requested").at("/data/dry_run") == "false");
+    CHECK(school.gateway.last_event("audit_requested").at("/data/dry_run") == "false");
 }
 
 TEST_CASE("an API client lists failures by cause and retries them")
 {
-    failed_grants_fixture c;
-    REQUIRE(c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "ops"})").status == 200);
-    const auto key = c.create_api_key(c.anna, {"read", "grants"});
-    const auto first = c.call_with_key(key, "GET", "/v1/failures?limit=1");
+    failed_grants_fixture school;
+    REQUIRE(school.gateway.call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "ops"})").status ==
+            200);
+    const auto key = school.create_api_key(school.anna, {"read", "grants"});
+    const auto first = school.call_with_key(key, "GET", "/v1/failures?limit=1");
     const auto second =
-        c.call_with_key(key, "GET", "/v1/failures?limit=1&cursor=" + first.at("/next_cursor"));
+        school.call_with_key(key, "GET", "/v1/failures?limit=1&cursor=" + first.at("/next_cursor"));
     CHECK(second.at("/next_cursor") == "null");
     CHECK(first.at("/failures/0/needs_manual_action") != second.at("/failures/0/needs_manual_action"));
     CHECK(first.at("/failures/0/provider_reason") == "user <not> found");
-    CHECK(c.call_with_key(key, "GET", "/v1/grants?state=failed&provider_reason=user%20%3Cnot%3E%20found")
+    CHECK(school.call_with_key(key, "GET", "/v1/grants?state=failed&provider_reason=user%20%3Cnot%3E%20found")
               .size("/grants") == 2);
     const std::string cause =
         R"({"course": 5, "provider_reason": "user <not> found", "needs_manual_action": true)";
-    const auto before = c.g.database_snapshot();
-    CHECK(c.call_with_key(key, "POST", "/v1/failures/retry", cause + "}").error_summary() ==
+    const auto before = school.gateway.database_snapshot();
+    CHECK(school.call_with_key(key, "POST", "/v1/failures/retry", cause + "}").error_summary() ==
           "400 missing_field reason");
-    CHECK(c.g.database_snapshot() == before);
+    CHECK(school.gateway.database_snapshot() == before);
     const auto requested =
-        c.call_with_key(key, "POST", "/v1/failures/retry", cause + R"(, "reason": "he is there now"})");
+        school.call_with_key(key, "POST", "/v1/failures/retry", cause + R"(, "reason": "he is there now"})");
     CHECK(requested.pluck("/requests", "lesson_id") == std::vector<std::string>{"504"});
-    CHECK(c.g.last_event("grant_requested").at("/data/request_id") == requested.at("/requests/0/request_id"));
-    CHECK(c.call_with_key(key, "GET", "/v1/dead-letters").error_summary() ==
+    CHECK(school.gateway.last_event("grant_requested").at("/data/request_id") ==
+          requested.at("/requests/0/request_id"));
+    CHECK(school.call_with_key(key, "GET", "/v1/dead-letters").error_summary() ==
           "503 unavailable "); // there is no broker here
 
-    REQUIRE(c.g.call("DELETE", "/v1/users/" + c.anna + "/roles?role=ops").status == 200);
-    REQUIRE(c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "support"})").status == 200);
-    CHECK(c.call_with_key(key, "GET", "/v1/failures").size("/failures") == 2);
-    CHECK(c.call_with_key(key, "GET", "/v1/dead-letters").error_summary() == "403 forbidden ");
-    CHECK(c.call_with_key(key, "POST", "/v1/failures/retry", cause + R"(, "reason": "x"})").error_summary() ==
-          "403 forbidden course");
+    REQUIRE(school.gateway.call("DELETE", "/v1/users/" + school.anna + "/roles?role=ops").status == 200);
+    REQUIRE(
+        school.gateway.call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "support"})").status ==
+        200);
+    CHECK(school.call_with_key(key, "GET", "/v1/failures").size("/failures") == 2);
+    CHECK(school.call_with_key(key, "GET", "/v1/dead-letters").error_summary() == "403 forbidden ");
+    CHECK(school.call_with_key(key, "POST", "/v1/failures/retry", cause + R"(, "reason": "x"})")
+              .error_summary() == "403 forbidden course");
 }
 
 TEST_CASE("an author sees and fixes problems only in their own courses", "[with-all]")
 {
-    failed_grants_fixture c;
-    c.g.add_course(6);
-    REQUIRE(
-        c.g.call("PUT", "/v1/users/" + c.anna + "/roles", R"({"role": "author", "course_id": 6})").status ==
-        200);
-    c.sign_in();
-    const auto csrf = c.b.csrf();
-    const auto page = c.b.get("/admin/problems");
+    failed_grants_fixture school;
+    school.gateway.add_course(6);
+    REQUIRE(school.gateway
+                .call("PUT", "/v1/users/" + school.anna + "/roles", R"({"role": "author", "course_id": 6})")
+                .status == 200);
+    school.sign_in();
+    const auto csrf = school.browser.csrf();
+    const auto page = school.browser.get("/admin/problems");
     CHECK(page.contains("No action is needed."));
     CHECK_FALSE(page.contains("user &lt;not&gt; found"));
     CHECK_FALSE((page.contains("message broker") || page.contains("Compare"))); // these are for operators
     CHECK(page.contains("id=\"course-6\""));
     CHECK_FALSE(page.contains("id=\"course-5\""));
-    CHECK(c.b.get(failed_grants_fixture::failures_page_url("5", "person")).status == 404);
-    CHECK(c.b.get("/admin/problems/dead-letters").status == 404);
-    const auto before = c.g.database_snapshot();
-    CHECK(c.b.post("/admin/problems/failures", {{"csrf", csrf}, {"course", "5"}, {"for", "person"},
-                                                   {"cause", "user <not> found"}, {"reason", "mine"}})
+    CHECK(school.browser.get(failed_grants_fixture::failures_page_url("5", "person")).status == 404);
+    CHECK(school.browser.get("/admin/problems/dead-letters").status == 404);
+    const auto before = school.gateway.database_snapshot();
+    CHECK(school.browser
+              .post("/admin/problems/failures", {{"csrf", csrf}, {"course", "5"}, {"for", "person"},
+                                                    {"cause", "user <not> found"}, {"reason", "mine"}})
               .status == 404);
-    CHECK(c.b.post("/admin/problems/audits",
-                 {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "mine"}})
+    CHECK(school.browser
+              .post("/admin/problems/audits",
+                  {{"csrf", csrf}, {"course", "5"}, {"what", "look"}, {"reason", "mine"}})
               .status == 404);
-    CHECK(c.b.post("/admin/problems/dead-letters", {{"csrf", csrf}, {"queue", "boomstream-grant.passes"},
-                                                       {"do", "discard"}, {"reason", "mine"}})
+    CHECK(school.browser
+              .post("/admin/problems/dead-letters", {{"csrf", csrf}, {"queue", "boomstream-grant.passes"},
+                                                        {"do", "discard"}, {"reason", "mine"}})
               .status == 404);
-    CHECK(c.g.database_snapshot() == before);
+    CHECK(school.gateway.database_snapshot() == before);
 
     // The comparison is offered where it is the remedy.
-    c.g.sql(
+    school.gateway.sql(
         "insert into fixture.v_audit_findings (course_id, kind, buyers, since) values (6, 'buyers_missing', 2, now())");
-    const auto alerted = c.b.get("/admin/problems");
+    const auto alerted = school.browser.get("/admin/problems");
     CHECK((alerted.contains("Compare and fix now</button>") && alerted.hidden_field("what") == "repair"));
-    CHECK(c.b.post("/admin/problems/audits",
-                 {{"csrf", csrf}, {"course", alerted.hidden_field("course")}, {"what", "repair"},
-                     {"reason", alerted.hidden_field("reason")}})
+    CHECK(school.browser
+              .post("/admin/problems/audits",
+                  {{"csrf", csrf}, {"course", alerted.hidden_field("course")}, {"what", "repair"},
+                      {"reason", alerted.hidden_field("reason")}})
               .status == 303);
 }

@@ -9,39 +9,34 @@ using namespace coursegate;
 using namespace coursegate::web_gateway;
 using namespace coursegate::web_gateway::tests;
 
-namespace {
-
-using fixture = site_with_providers;
-
-} // namespace
-
 TEST_CASE("an unconfigured sign-in method is hidden")
 {
-    running_gateway g;
-    browser b(g);
-    const auto login_page = b.get("/login");
+    running_gateway gateway;
+    test_browser browser(gateway);
+    const auto login_page = browser.get("/login");
     for (const auto* provider : {"Sign in with Google", "Sign in with Telegram", "Sign in with Stepik"})
         CHECK_FALSE(login_page.contains(provider));
     for (const auto* path : {"/login/google", "/login/telegram", "/login/stepik", "/login/google/callback",
              "/login/telegram/callback?hash=1", "/login/stepik/callback"})
-        CHECK(b.get(path).status == 404);
-    g.call("POST", "/v1/users", R"({"email": "anna@example.org", "boom_code": "123456789", "locale": "en"})");
-    b.sign_in("anna@example.org", "123456789");
-    CHECK(b.get("/profile/identities").contains("No accounts are available to link"));
-    CHECK(b.post("/profile/identities/google/link", {{"csrf", b.csrf()}}).status == 404);
-    CHECK(b.post("/profile/identities/nobody/link", {{"csrf", b.csrf()}}).status == 404);
+        CHECK(browser.get(path).status == 404);
+    gateway.call(
+        "POST", "/v1/users", R"({"email": "anna@example.org", "boom_code": "123456789", "locale": "en"})");
+    browser.sign_in("anna@example.org", "123456789");
+    CHECK(browser.get("/profile/identities").contains("No accounts are available to link"));
+    CHECK(browser.post("/profile/identities/google/link", {{"csrf", browser.csrf()}}).status == 404);
+    CHECK(browser.post("/profile/identities/nobody/link", {{"csrf", browser.csrf()}}).status == 404);
 }
 
 TEST_CASE("the sign-in page offers each provider, and each redirect carries the callback parameters")
 {
-    fixture w;
-    auto b = w.new_browser();
-    const auto page = b.get("/login?next=%2Fme");
+    site_with_providers fixture;
+    auto browser = fixture.new_browser();
+    const auto page = browser.get("/login?next=%2Fme");
     for (const auto* provider : {"google", "telegram", "stepik"})
         CHECK(page.contains(std::string("href=\"/login/") + provider + "?next=%2Fme\""));
-    const auto google = b.get("/login/google");
+    const auto google = browser.get("/login/google");
     const auto location = google.header("Location");
-    CHECK(location.starts_with(w.stubs.url + "/auth?response_type=code&client_id=google-client&"));
+    CHECK(location.starts_with(fixture.stubs.url + "/auth?response_type=code&client_id=google-client&"));
     CHECK(location.find("redirect_uri=https%3A%2F%2Fwatch.example.org%2Flogin%2Fgoogle%2Fcallback&") !=
           std::string::npos);
     CHECK(location.find("&code_challenge_method=S256") != std::string::npos);
@@ -49,91 +44,93 @@ TEST_CASE("the sign-in page offers each provider, and each redirect carries the 
     for (const auto* name : {"state", "nonce", "code_challenge"})
         CHECK(sent.get(name).value_or("").size() == 43);
     REQUIRE(google.cookies().size() == 2);
-    CHECK(google.cookies()[0] == "__Host-attempt=" + b.cookies["__Host-attempt"] +
+    CHECK(google.cookies()[0] == "__Host-attempt=" + browser.cookies["__Host-attempt"] +
                                      "; Path=/; Max-Age=600; HttpOnly; Secure; SameSite=Lax");
-    CHECK(b.get("/login/stepik")
+    CHECK(browser.get("/login/stepik")
             .header("Location")
-            .starts_with(w.stubs.url + "/oauth2/authorize/?response_type=code&client_id=stepik-client&"));
-    w.stubs.is_down = true;
-    CHECK(w.new_browser().get("/login/google").status == 303); // the addresses are known
+            .starts_with(
+                fixture.stubs.url + "/oauth2/authorize/?response_type=code&client_id=stepik-client&"));
+    fixture.stubs.is_down = true;
+    CHECK(fixture.new_browser().get("/login/google").status == 303); // the addresses are known
 }
 
 TEST_CASE("linking Stepik needs both accounts, enables sign-in with it, and publishes an event for grants")
 {
-    fixture w;
-    const auto id = w.add_account("anna@example.org", "123456789");
-    auto b = w.new_browser();
-    CHECK(w.sign_in("stepik", b, "777").header("Location") == "/login");
-    CHECK_FALSE(b.is_signed_in());
+    site_with_providers fixture;
+    const auto id = fixture.add_account("anna@example.org", "123456789");
+    auto browser = fixture.new_browser();
+    CHECK(fixture.sign_in("stepik", browser, "777").header("Location") == "/login");
+    CHECK_FALSE(browser.is_signed_in());
 
-    b.sign_in("anna@example.org", "123456789");
-    const auto events = w.g.count_events("account_linked");
-    w.g.sql("update accounts.users set first_name = '', last_name = ''");
-    const auto linked = w.link("stepik", b, "777");
-    CHECK(w.g.query_value("select first_name || '/' || last_name from accounts.users") == "Vera/Petrova");
+    browser.sign_in("anna@example.org", "123456789");
+    const auto events = fixture.gateway.count_events("account_linked");
+    fixture.gateway.sql("update accounts.users set first_name = '', last_name = ''");
+    const auto linked = fixture.link("stepik", browser, "777");
+    CHECK(fixture.gateway.query_value("select first_name || '/' || last_name from accounts.users") ==
+          "Vera/Petrova");
     CHECK(linked.status == 303);
     CHECK(linked.header("Location") == "/profile/identities");
-    CHECK(b.get("/profile/identities").contains("777"));
-    CHECK(w.g.query_value("select stepik_user_id from accounts.users") == "777");
-    CHECK(w.g.count_events("account_linked") == events + 1);
-    CHECK(w.g.last_event("account_linked").at("/data/stepik_user_id") == "777");
-    CHECK(w.g.last_audit().at("/action") == "identity.link");
-    CHECK(w.g.last_audit().at("/actor") == "user/" + id);
-    CHECK(w.g.last_audit().at("/after/subject") == "777");
+    CHECK(browser.get("/profile/identities").contains("777"));
+    CHECK(fixture.gateway.query_value("select stepik_user_id from accounts.users") == "777");
+    CHECK(fixture.gateway.count_events("account_linked") == events + 1);
+    CHECK(fixture.gateway.last_event("account_linked").at("/data/stepik_user_id") == "777");
+    CHECK(fixture.gateway.last_audit().at("/action") == "identity.link");
+    CHECK(fixture.gateway.last_audit().at("/actor") == "user/" + id);
+    CHECK(fixture.gateway.last_audit().at("/after/subject") == "777");
     // Once more changes nothing.
-    CHECK(w.link("stepik", b, "777").status == 303);
-    CHECK(w.g.count_events("account_linked") == events + 1);
+    CHECK(fixture.link("stepik", browser, "777").status == 303);
+    CHECK(fixture.gateway.count_events("account_linked") == events + 1);
 
-    auto phone = w.new_browser();
-    CHECK(w.sign_in("stepik", phone, "777").header("Location") == "/dashboard");
+    auto phone = fixture.new_browser();
+    CHECK(fixture.sign_in("stepik", phone, "777").header("Location") == "/dashboard");
     CHECK(phone.is_signed_in());
-    CHECK(w.g.last_audit().at("/after/signed_in_by") == "stepik");
+    CHECK(fixture.gateway.last_audit().at("/after/signed_in_by") == "stepik");
 
-    CHECK(w.unlink("stepik", b).status == 409); // the code has ended, and there is nothing else
-    w.g.sql("insert into accounts.password_hashes (user_id, hash) values ('" + id + "', 'x')");
-    CHECK(w.unlink("stepik", b).status == 303);
-    CHECK(w.g.count_events("account_linked") == events + 2);
-    CHECK(w.g.last_audit().at("/action") == "identity.unlink");
-    CHECK(w.g.last_audit().at("/before/subject") == "777");
-    CHECK(w.g.last_audit().at("/after/sessions_ended") == "1");
+    CHECK(fixture.unlink("stepik", browser).status == 409); // the code has ended, and there is nothing else
+    fixture.gateway.sql("insert into accounts.password_hashes (user_id, hash) values ('" + id + "', 'x')");
+    CHECK(fixture.unlink("stepik", browser).status == 303);
+    CHECK(fixture.gateway.count_events("account_linked") == events + 2);
+    CHECK(fixture.gateway.last_audit().at("/action") == "identity.unlink");
+    CHECK(fixture.gateway.last_audit().at("/before/subject") == "777");
+    CHECK(fixture.gateway.last_audit().at("/after/sessions_ended") == "1");
     CHECK_FALSE(phone.is_signed_in()); // the session began with the removed method
-    CHECK(b.is_signed_in());
-    CHECK(w.unlink("stepik", b).status == 303);
-    CHECK(w.g.count_events("account_linked") == events + 2);
-    CHECK(w.sign_in("stepik", phone, "777").header("Location") == "/login");
+    CHECK(browser.is_signed_in());
+    CHECK(fixture.unlink("stepik", browser).status == 303);
+    CHECK(fixture.gateway.count_events("account_linked") == events + 2);
+    CHECK(fixture.sign_in("stepik", phone, "777").header("Location") == "/login");
 }
 
 TEST_CASE("a sign-in callback works once, in the same browser, within ten minutes")
 {
-    fixture w;
-    w.add_account("anna@example.org", "123456789");
-    w.g.sql("update accounts.users set stepik_user_id = 777");
-    auto b = w.new_browser();
-    const auto away = b.get("/login/stepik?next=%2Fme");
-    auto copy = b;
-    auto anonymous = w.new_browser();
-    CHECK(w.complete_callback("stepik", away, anonymous, "777").status == 403); // no cookie
+    site_with_providers fixture;
+    fixture.add_account("anna@example.org", "123456789");
+    fixture.gateway.sql("update accounts.users set stepik_user_id = 777");
+    auto browser = fixture.new_browser();
+    const auto away = browser.get("/login/stepik?next=%2Fme");
+    auto copy = browser;
+    auto anonymous = fixture.new_browser();
+    CHECK(fixture.complete_callback("stepik", away, anonymous, "777").status == 403); // no cookie
     anonymous.get("/login/stepik");
-    CHECK(w.complete_callback("stepik", away, anonymous, "777").status == 403); // another's cookie
-    CHECK(b.get("/login/stepik/callback?code=777").status == 403);              // no state
-    CHECK(b.cookies.count("__Host-attempt") == 0);
-    b.cookies = copy.cookies;
-    const auto state = w.last_callback.substr(w.last_callback.find('?'));
-    CHECK(b.get("/login/google/callback" + state).status == 403); // another provider
-    b.cookies = copy.cookies;
-    CHECK(w.complete_callback("stepik", away, b, "777").header("Location") == "/me");
-    CHECK(b.is_signed_in());
-    CHECK(w.complete_callback("stepik", away, copy, "777").status == 403); // once
+    CHECK(fixture.complete_callback("stepik", away, anonymous, "777").status == 403); // another's cookie
+    CHECK(browser.get("/login/stepik/callback?code=777").status == 403);              // no state
+    CHECK(browser.cookies.count("__Host-attempt") == 0);
+    browser.cookies = copy.cookies;
+    const auto state = fixture.last_callback.substr(fixture.last_callback.find('?'));
+    CHECK(browser.get("/login/google/callback" + state).status == 403); // another provider
+    browser.cookies = copy.cookies;
+    CHECK(fixture.complete_callback("stepik", away, browser, "777").header("Location") == "/me");
+    CHECK(browser.is_signed_in());
+    CHECK(fixture.complete_callback("stepik", away, copy, "777").status == 403); // once
     CHECK_FALSE(copy.is_signed_in());
     // A signed-in user who reloads is sent on to the destination.
-    CHECK(b.get(w.last_callback).header("Location") == "/me");
-    CHECK(b.is_signed_in());
+    CHECK(browser.get(fixture.last_callback).header("Location") == "/me");
+    CHECK(browser.is_signed_in());
 
     const auto late = copy.get("/login/stepik");
-    w.g.sql("update accounts.sign_in_attempts set expires_at = now()");
-    CHECK(w.complete_callback("stepik", late, copy, "777").status == 403);
-    w.g.run([&]() -> async::task<void> { co_await purge_expired_rows(w.g.db()); });
-    CHECK(w.g.count_rows("accounts.sign_in_attempts") == 0);
+    fixture.gateway.sql("update accounts.sign_in_attempts set expires_at = now()");
+    CHECK(fixture.complete_callback("stepik", late, copy, "777").status == 403);
+    fixture.gateway.run([&]() -> async::task<void> { co_await purge_expired_rows(fixture.gateway.db()); });
+    CHECK(fixture.gateway.count_rows("accounts.sign_in_attempts") == 0);
 
     // Denied consent, a guest account and an invalid code each lead to an explanatory page.
     const auto begin = [&] {
@@ -148,7 +145,7 @@ TEST_CASE("a sign-in callback works once, in the same browser, within ten minute
     CHECK(copy.get(begin() + "&code=13").status == 403);
     CHECK(copy.get(begin()).status == 502);
     const auto target = begin();
-    w.stubs.is_down = true;
+    fixture.stubs.is_down = true;
     no = copy.get(target + "&code=777");
     CHECK(no.status == 502);
     CHECK(no.contains("Stepik is not responding"));
@@ -157,162 +154,170 @@ TEST_CASE("a sign-in callback works once, in the same browser, within ten minute
 
 TEST_CASE("another user's identity cannot be linked, and nothing changes")
 {
-    fixture w;
-    w.add_account("anna@example.org", "123456789");
-    w.add_account("boris@example.org", "223456789");
-    w.g.sql(
+    site_with_providers fixture;
+    fixture.add_account("anna@example.org", "123456789");
+    fixture.add_account("boris@example.org", "223456789");
+    fixture.gateway.sql(
         "update accounts.users set stepik_user_id = 777, stepik_verified_at = now() where email like 'boris%'");
-    auto b = w.new_browser();
-    b.sign_in("anna@example.org", "123456789");
-    auto before = w.g.database_snapshot();
-    const auto no = w.link("stepik", b, "777");
+    auto browser = fixture.new_browser();
+    browser.sign_in("anna@example.org", "123456789");
+    auto before = fixture.gateway.database_snapshot();
+    const auto no = fixture.link("stepik", browser, "777");
     CHECK(no.status == 409);
     CHECK(no.contains("linked to another user"));
-    CHECK(w.g.database_snapshot() == before);
+    CHECK(fixture.gateway.database_snapshot() == before);
 
-    CHECK(w.link("stepik", b, "778").status == 303);
-    before = w.g.database_snapshot();
-    CHECK(w.link("stepik", b, "779").status == 409); // one at a time
-    CHECK(w.g.database_snapshot() == before);
+    CHECK(fixture.link("stepik", browser, "778").status == 303);
+    before = fixture.gateway.database_snapshot();
+    CHECK(fixture.link("stepik", browser, "779").status == 409); // one at a time
+    CHECK(fixture.gateway.database_snapshot() == before);
 
     // The session that began must be the one that ends: not another person's, and not one that is over.
-    w.stubs.people["anna"] = {{"sub", "g-anna"}};
-    const auto away = b.post("/profile/identities/google/link", {{"csrf", b.csrf()}});
-    auto other = b;
+    fixture.stubs.people["anna"] = {{"sub", "g-anna"}};
+    const auto away = browser.post("/profile/identities/google/link", {{"csrf", browser.csrf()}});
+    auto other = browser;
     other.cookies.erase("__Host-session");
     other.sign_in("boris@example.org", "223456789");
-    before = w.g.database_snapshot();
-    CHECK(w.complete_callback("google", away, other, "anna").status == 403);
-    CHECK(w.g.database_snapshot() == before);
-    const auto again = b.post("/profile/identities/google/link", {{"csrf", b.csrf()}});
-    auto gone = b;
+    before = fixture.gateway.database_snapshot();
+    CHECK(fixture.complete_callback("google", away, other, "anna").status == 403);
+    CHECK(fixture.gateway.database_snapshot() == before);
+    const auto again = browser.post("/profile/identities/google/link", {{"csrf", browser.csrf()}});
+    auto gone = browser;
     gone.post("/logout", {{"csrf", gone.csrf()}});
-    CHECK(w.g.count_rows("accounts.sign_in_attempts") == 0); // the request ended with the session
-    CHECK(w.complete_callback("google", again, gone, "anna").status == 403);
-    CHECK(w.g.count_rows("accounts.users where google_sub is not null") == 0);
+    CHECK(fixture.gateway.count_rows("accounts.sign_in_attempts") == 0); // the request ended with the session
+    CHECK(fixture.complete_callback("google", again, gone, "anna").status == 403);
+    CHECK(fixture.gateway.count_rows("accounts.users where google_sub is not null") == 0);
 }
 
 TEST_CASE("the last sign-in method cannot be removed")
 {
-    fixture w;
-    w.add_account("anna@example.org", "123456789");
-    auto b = w.new_browser();
-    b.sign_in("anna@example.org", "123456789");
-    w.link("stepik", b, "777");
-    const auto before = w.g.database_snapshot();
-    const auto no = w.unlink("stepik", b);
+    site_with_providers fixture;
+    fixture.add_account("anna@example.org", "123456789");
+    auto browser = fixture.new_browser();
+    browser.sign_in("anna@example.org", "123456789");
+    fixture.link("stepik", browser, "777");
+    const auto before = fixture.gateway.database_snapshot();
+    const auto no = fixture.unlink("stepik", browser);
     CHECK(no.status == 409);
     CHECK(no.contains("Stepik is your only sign-in method"));
-    CHECK(w.g.database_snapshot() == before);
+    CHECK(fixture.gateway.database_snapshot() == before);
     // Another linked account counts if its provider is enabled.
-    w.g.sql("update accounts.users set google_sub = 'g-anna'");
-    const auto google = std::move(w.providers.google);
-    CHECK(w.unlink("stepik", b).status == 409);
-    w.providers.google = std::make_unique<oidc_client>(w.web, *w.settings.google);
-    CHECK(w.unlink("stepik", b).status == 303);
-    CHECK(w.unlink("google", b).status == 409);
+    fixture.gateway.sql("update accounts.users set google_sub = 'g-anna'");
+    const auto google = std::move(fixture.providers.google);
+    CHECK(fixture.unlink("stepik", browser).status == 409);
+    fixture.providers.google = std::make_unique<oidc_client>(fixture.web, *fixture.settings.google);
+    CHECK(fixture.unlink("stepik", browser).status == 303);
+    CHECK(fixture.unlink("google", browser).status == 409);
 }
 
 TEST_CASE("Google signs in a linked user, guides a user with a known email, and signs up an unknown one")
 {
-    fixture w;
-    w.add_account("anna@example.org", "123456789");
-    w.stubs.people["anna"] = {{"sub", "g-anna"}, {"email", "Anna@Example.org"}, {"email_verified", true}};
-    w.stubs.people["vera"] = {{"sub", "g-vera"}, {"email", "vera@example.org"}, {"email_verified", true},
-        {"given_name", "Vera"}, {"family_name", "Petrova"}};
-    w.stubs.people["mallory"] = {
+    site_with_providers fixture;
+    fixture.add_account("anna@example.org", "123456789");
+    fixture.stubs.people["anna"] = {
+        {"sub", "g-anna"}, {"email", "Anna@Example.org"}, {"email_verified", true}};
+    fixture.stubs.people["vera"] = {{"sub", "g-vera"}, {"email", "vera@example.org"},
+        {"email_verified", true}, {"given_name", "Vera"}, {"family_name", "Petrova"}};
+    fixture.stubs.people["mallory"] = {
         {"sub", "g-mallory"}, {"email", "new@example.org"}, {"email_verified", false}};
-    auto desk = w.new_browser();
+    auto desk = fixture.new_browser();
     desk.sign_in("anna@example.org", "123456789"); // else Google's assertion would claim the account
-    auto b = w.new_browser();
-    auto before = w.g.database_snapshot();
-    const auto known = w.sign_in("google", b, "anna");
+    auto browser = fixture.new_browser();
+    auto before = fixture.gateway.database_snapshot();
+    const auto known = fixture.sign_in("google", browser, "anna");
     CHECK(known.status == 403);
     CHECK(known.contains("the same email address as this Google account"));
-    CHECK(w.sign_in("google", b, "mallory").status == 403);
-    CHECK(w.g.database_snapshot() == before);
+    CHECK(fixture.sign_in("google", browser, "mallory").status == 403);
+    CHECK(fixture.gateway.database_snapshot() == before);
 
-    const auto is_new = w.sign_in("google", b, "vera");
+    const auto is_new = fixture.sign_in("google", browser, "vera");
     CHECK(is_new.header("Location") == "/dashboard");
-    CHECK(b.is_signed_in());
-    CHECK(w.g.query_value(
+    CHECK(browser.is_signed_in());
+    CHECK(fixture.gateway.query_value(
               "select email || ' ' || first_name || ' ' || last_name || ' ' || google_sub || ' ' || locale"
               " from accounts.users where google_sub is not null") ==
           "vera@example.org Vera Petrova g-vera en");
-    CHECK(w.g.count_rows("accounts.audit_log where actor = 'sign-in/google' and action in ('user.create', "
-                         "'identity.link')") == 2);
-    const auto last = w.unlink("google", b);
+    CHECK(fixture.gateway.count_rows(
+              "accounts.audit_log where actor = 'sign-in/google' and action in ('user.create', "
+              "'identity.link')") == 2);
+    const auto last = fixture.unlink("google", browser);
     CHECK(last.status == 409);
     CHECK(last.contains("Google is your only sign-in method"));
-    const auto vera = w.g.query_value("select id from accounts.users where google_sub is not null");
-    CHECK_FALSE(w.g.call("POST", "/v1/users/" + vera + "/rotate-code", "{}").has("/boom_code")); // needs none
+    const auto vera =
+        fixture.gateway.query_value("select id from accounts.users where google_sub is not null");
+    CHECK_FALSE(fixture.gateway.call("POST", "/v1/users/" + vera + "/rotate-code", "{}")
+            .has("/boom_code")); // needs none
 
     // By the account there, whatever its email is now.
-    w.stubs.people["vera"]["email"] = "anna@example.org";
-    auto phone = w.new_browser();
-    CHECK(w.sign_in("google", phone, "vera").status == 303);
-    CHECK(w.g.count_rows("accounts.users") == 2);
+    fixture.stubs.people["vera"]["email"] = "anna@example.org";
+    auto phone = fixture.new_browser();
+    CHECK(fixture.sign_in("google", phone, "vera").status == 303);
+    CHECK(fixture.gateway.count_rows("accounts.users") == 2);
 
     // Anna proves both sides; from then on Google is hers.
-    CHECK(w.link("google", desk, "anna").status == 303);
+    CHECK(fixture.link("google", desk, "anna").status == 303);
     CHECK(desk.get("/profile/identities").contains("Anna@Example.org"));
-    CHECK(w.sign_in("google", b, "anna").status == 303);
-    CHECK(w.g.last_audit().at("/after/replaces") != "(nothing)");
+    CHECK(fixture.sign_in("google", browser, "anna").status == 303);
+    CHECK(fixture.gateway.last_audit().at("/after/replaces") != "(nothing)");
 }
 
 TEST_CASE("a token of another sign-in is rejected, and a new key is read once")
 {
-    fixture w;
-    w.stubs.people["vera"] = {{"sub", "g-vera"}, {"email", "vera@example.org"}, {"email_verified", true}};
-    auto b = w.new_browser();
-    CHECK(w.sign_in("google", b, "vera").status == 303);
-    CHECK(w.stubs.keys_read == 1);
-    CHECK(w.sign_in("google", b, "vera").status == 303);
-    CHECK(w.stubs.keys_read == 1);
-    w.stubs.key = 2;
-    CHECK(w.sign_in("google", b, "vera").status == 303);
-    CHECK(w.stubs.keys_read == 2);
+    site_with_providers fixture;
+    fixture.stubs.people["vera"] = {
+        {"sub", "g-vera"}, {"email", "vera@example.org"}, {"email_verified", true}};
+    auto browser = fixture.new_browser();
+    CHECK(fixture.sign_in("google", browser, "vera").status == 303);
+    CHECK(fixture.stubs.keys_read == 1);
+    CHECK(fixture.sign_in("google", browser, "vera").status == 303);
+    CHECK(fixture.stubs.keys_read == 1);
+    fixture.stubs.key = 2;
+    CHECK(fixture.sign_in("google", browser, "vera").status == 303);
+    CHECK(fixture.stubs.keys_read == 2);
 
-    auto anonymous = w.new_browser();
+    auto anonymous = fixture.new_browser();
     for (const auto& change : {nlohmann::json{{"nonce", "other"}}, nlohmann::json{{"aud", "other"}},
              nlohmann::json{{"iss", "https://evil.example.org"}}, nlohmann::json{{"exp", 1}},
              nlohmann::json{{"sub", ""}}})
     {
-        w.stubs.people["vera"].update(change);
-        CHECK(w.sign_in("google", anonymous, "vera").status == 502);
-        w.stubs.people["vera"] = {{"sub", "g-vera"}};
+        fixture.stubs.people["vera"].update(change);
+        CHECK(fixture.sign_in("google", anonymous, "vera").status == 502);
+        fixture.stubs.people["vera"] = {{"sub", "g-vera"}};
     }
-    CHECK(w.sign_in("google", anonymous, "vera&iss=https%3A%2F%2Fevil.example.org").status == 502);
+    CHECK(fixture.sign_in("google", anonymous, "vera&iss=https%3A%2F%2Fevil.example.org").status == 502);
     CHECK_FALSE(anonymous.is_signed_in());
-    CHECK(w.sign_in("google", anonymous, "vera").status == 303);
+    CHECK(fixture.sign_in("google", anonymous, "vera").status == 303);
 }
 
 TEST_CASE("a user without a Stepik account is directed to the linking page")
 {
-    fixture w;
-    const auto id = w.add_account("anna@example.org", "123456789");
-    auto b = w.new_browser();
-    b.sign_in("anna@example.org", "123456789");
+    site_with_providers fixture;
+    const auto id = fixture.add_account("anna@example.org", "123456789");
+    auto browser = fixture.new_browser();
+    browser.sign_in("anna@example.org", "123456789");
     const std::string next_link = "href=\"/connect/stepik\">Connect Stepik</a>";
-    CHECK(b.get("/dashboard").contains(next_link));
+    CHECK(browser.get("/dashboard").contains(next_link));
 
     // Where a lesson was unlocked manually the others of its course say it, too.
-    w.g.add_course();
-    REQUIRE(w.g.call("PUT", "/v1/courses/5/lessons/502/media",
-                   R"({"parts": [{"part": 1, "boom_media": "BBBBBBBB", "subscription_code": "S"}]})")
+    fixture.gateway.add_course();
+    REQUIRE(fixture.gateway
+                .call("PUT", "/v1/courses/5/lessons/502/media",
+                    R"({"parts": [{"part": 1, "boom_media": "BBBBBBBB", "subscription_code": "S"}]})")
                 .status == 200);
-    w.g.sql(
+    fixture.gateway.sql(
         "insert into fixture.v_grants (grant_id, user_id, course_id, lesson_id, subscription_code, state, "
         "cause, priority, attempts) values (gen_random_uuid(), '" +
         id + "', 5, 501, 'S', 'confirmed', 'manual', 'fresh', 1)");
-    w.g.sql("insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users");
-    CHECK(b.get("/lessons/502").contains("/connect/stepik?next=%2Fgo%2F5%2F502\">Connect Stepik</a>"));
-    CHECK(b.get("/dashboard").contains(next_link));
+    fixture.gateway.sql(
+        "insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users");
+    CHECK(browser.get("/lessons/502").contains("/connect/stepik?next=%2Fgo%2F5%2F502\">Connect Stepik</a>"));
+    CHECK(browser.get("/dashboard").contains(next_link));
 
     // An admin who looks at it would be led to their own profile.
-    const auto emil = w.add_account("emil@example.net", "555555555");
-    REQUIRE(w.g.call("PUT", "/v1/users/" + emil + "/roles", R"({"role": "admin"})").status == 200);
-    auto admin = w.new_browser();
+    const auto emil = fixture.add_account("emil@example.net", "555555555");
+    REQUIRE(
+        fixture.gateway.call("PUT", "/v1/users/" + emil + "/roles", R"({"role": "admin"})").status == 200);
+    auto admin = fixture.new_browser();
     admin.sign_in("emil@example.net", "555555555");
     const auto site = "/admin/students/" + id + "/view-as";
     for (const auto& page : {admin.post(site, {{"csrf", admin.csrf()}}), admin.get(site + "/5/502")}) {

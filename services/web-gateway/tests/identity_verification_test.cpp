@@ -22,14 +22,14 @@ namespace {
 
 const token_signer& rsa_signer()
 {
-    static const token_signer one("rsa-1", true);
-    return one;
+    static const token_signer signer("rsa-1", true);
+    return signer;
 }
 
 const token_signer& ec_signer()
 {
-    static const token_signer one("ec-1", false);
-    return one;
+    static const token_signer signer("ec-1", false);
+    return signer;
 }
 
 key_set make_key_set(const std::vector<nlohmann::json>& keys)
@@ -229,26 +229,37 @@ TEST_CASE("a signed token is valid only for this client, this sign-in and the cu
         change(claims);
         return validate_claims(claims, expected_claims(), noon);
     };
-    using c = id_token_claims;
-    CHECK(error([](c& t) { t.issuer = "https://evil.example.org"; }).find("issuer") != std::string::npos);
-    CHECK(error([](c& t) { t.issuer = "id.example.org"; }).find("issuer") != std::string::npos);
-    CHECK(error([](c& t) { t.audience = {"other"}; }).find("wrong audience") != std::string::npos);
-    CHECK(error([](c& t) { t.audience.clear(); }).find("wrong audience") != std::string::npos);
-    CHECK(error([](c& t) { t.audience = {"client", "other"}; }).find("multiple") != std::string::npos);
-    CHECK(error([](c& t) { t.authorized_party = "other"; }).find("issued to") != std::string::npos);
-    CHECK(error([](c& t) {
-        t.audience = {"client", "other"};
-        t.authorized_party = "client";
+    CHECK(error([](id_token_claims& claims) { claims.issuer = "https://evil.example.org"; }).find("issuer") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.issuer = "id.example.org"; }).find("issuer") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.audience = {"other"}; }).find("wrong audience") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.audience.clear(); }).find("wrong audience") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.audience = {"client", "other"}; }).find("multiple") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.authorized_party = "other"; }).find("issued to") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) {
+        claims.audience = {"client", "other"};
+        claims.authorized_party = "client";
     }).empty());
-    CHECK(error([](c& t) { t.expires = 1767355200 - 300; }).find("expired") != std::string::npos);
-    CHECK(error([](c& t) { t.expires = 1767355200 - 299; }).empty());
-    CHECK(error([](c& t) { t.expires.reset(); }).find("expired") != std::string::npos);
-    CHECK(error([](c& t) { t.expires = 1767355200 + 90'000; }).find("one day") != std::string::npos);
-    CHECK(error([](c& t) { t.issued = 1767355200 + 301; }).find("issue time") != std::string::npos);
-    CHECK(error([](c& t) { t.issued.reset(); }).find("issue time") != std::string::npos);
-    CHECK(error([](c& t) { t.nonce = "other"; }).find("nonce") != std::string::npos);
-    CHECK(error([](c& t) { t.nonce.reset(); }).find("nonce") != std::string::npos);
-    CHECK(error([](c& t) { t.subject.clear(); }).find("subject") != std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.expires = 1767355200 - 300; }).find("expired") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.expires = 1767355200 - 299; }).empty());
+    CHECK(
+        error([](id_token_claims& claims) { claims.expires.reset(); }).find("expired") != std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.expires = 1767355200 + 90'000; }).find("one day") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.issued = 1767355200 + 301; }).find("issue time") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.issued.reset(); }).find("issue time") !=
+          std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.nonce = "other"; }).find("nonce") != std::string::npos);
+    CHECK(error([](id_token_claims& claims) { claims.nonce.reset(); }).find("nonce") != std::string::npos);
+    CHECK(
+        error([](id_token_claims& claims) { claims.subject.clear(); }).find("subject") != std::string::npos);
 
     // Google leaves the scheme out in some tokens; nobody else may.
     auto google = expected_claims();
@@ -289,29 +300,29 @@ TEST_CASE("Telegram's claim id may be a number or a string of digits")
 TEST_CASE("widget data is accepted if Telegram signed it within the hour")
 {
     // The signature was made by other software.
-    const widget_fields given{{"id", "424242"}, {"first_name", "Анна"}, {"username", "anna"},
+    const widget_fields widget_data{{"id", "424242"}, {"first_name", "Анна"}, {"username", "anna"},
         {"auth_date", "1767355200"},
         {"hash", "cb41d72e1014e261a3cfb078d7f778412e05cd8b54a888690a65b57b7ba5da80"}};
-    const auto login = verify_widget_login(given, base::secret("123456:test-token"), noon);
+    const auto login = verify_widget_login(widget_data, base::secret("123456:test-token"), noon);
     CHECK(login.telegram_id == 424242);
     CHECK(login.username == "anna");
-    CHECK(widget_error(given, noon + 1h) == "(accepted)");
-    CHECK(widget_error(given, noon + 1h + 1s).find("expired") != std::string::npos);
-    CHECK(widget_error(given, noon - 60s) == "(accepted)"); // clocks differ a little
-    CHECK(widget_error(given, noon - 61s).find("future") != std::string::npos);
+    CHECK(widget_error(widget_data, noon + 1h) == "(accepted)");
+    CHECK(widget_error(widget_data, noon + 1h + 1s).find("expired") != std::string::npos);
+    CHECK(widget_error(widget_data, noon - 60s) == "(accepted)"); // clocks differ a little
+    CHECK(widget_error(widget_data, noon - 61s).find("future") != std::string::npos);
 
-    for (std::size_t i = 0; i < given.size(); ++i) {
-        auto changed = given;
+    for (std::size_t i = 0; i < widget_data.size(); ++i) {
+        auto changed = widget_data;
         changed[i].second += '1';
         CHECK(widget_error(changed).find("invalid signature") != std::string::npos);
-        auto twice = given;
-        twice.push_back(given[i]);
+        auto twice = widget_data;
+        twice.push_back(widget_data[i]);
         CHECK(widget_error(twice).find("duplicate") != std::string::npos);
-        auto less = given;
+        auto less = widget_data;
         less.erase(less.begin() + static_cast<std::ptrdiff_t>(i));
         CHECK(widget_error(less).find("invalid signature") != std::string::npos);
     }
-    auto more = given;
+    auto more = widget_data;
     more.emplace_back("next", "/");
     CHECK(widget_error(more).find("invalid signature") != std::string::npos);
     CHECK(widget_error({}) != "(accepted)");

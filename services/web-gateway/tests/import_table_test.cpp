@@ -14,14 +14,14 @@ namespace {
 
 using cells = std::vector<std::string>;
 
-std::string row_error_text(const student_row& r)
+std::string row_error_text(const student_row& row)
 {
-    return r.error ? r.error->column + " " + r.error->reason : "";
+    return row.error ? row.error->column + " " + row.error->reason : "";
 }
 
-std::string row_warning_text(const student_row& r)
+std::string row_warning_text(const student_row& row)
 {
-    return r.warning && !r.error ? r.warning->column + " " + r.warning->reason : "";
+    return row.warning && !row.error ? row.warning->column + " " + row.warning->reason : "";
 }
 
 const std::string type = "multipart/form-data; boundary=\"xYz\"";
@@ -46,24 +46,24 @@ bool is_rejected(const std::string& content_type, const std::string& body)
 
 TEST_CASE("each row is a student or says which column is wrong")
 {
-    const auto t = parse_student_table("Код доступа;Имя;E-Mail;Stepik ID;язык;Примечание\n"
-                                       "123-456-789;Анна;anna@example.org;900.0;українська;x\n"
-                                       ";;boris@example.org;;;\n"
-                                       ";;;;;\n"
-                                       ";Clara;;;;\n"
-                                       ";;no address;;;\n"
-                                       "48796695;;c@example.org;;;\n"
-                                       ";;d@example.org;zero;;\n"
-                                       ";;e@example.org;;de;\n"
-                                       ";;ANNA@example.org;;;\n"
-                                       ";;f@example.org;https://stepik.org/users/901;;\n"
-                                       "123456789;;g@example.org;901;;\n"
-                                       ";;i@example.org\n");
-    CHECK(t.unused == cells{"Примечание"});
-    CHECK(t.encoding == "UTF-8");
-    CHECK(t.separator == ';');
-    REQUIRE(t.rows.size() == 11);
-    const auto& anna = t.rows[0];
+    const auto parsed = parse_student_table("Код доступа;Имя;E-Mail;Stepik ID;язык;Примечание\n"
+                                            "123-456-789;Анна;anna@example.org;900.0;українська;x\n"
+                                            ";;boris@example.org;;;\n"
+                                            ";;;;;\n"
+                                            ";Clara;;;;\n"
+                                            ";;no address;;;\n"
+                                            "48796695;;c@example.org;;;\n"
+                                            ";;d@example.org;zero;;\n"
+                                            ";;e@example.org;;de;\n"
+                                            ";;ANNA@example.org;;;\n"
+                                            ";;f@example.org;https://stepik.org/users/901;;\n"
+                                            "123456789;;g@example.org;901;;\n"
+                                            ";;i@example.org\n");
+    CHECK(parsed.unused == cells{"Примечание"});
+    CHECK(parsed.encoding == "UTF-8");
+    CHECK(parsed.separator == ';');
+    REQUIRE(parsed.rows.size() == 11);
+    const auto& anna = parsed.rows[0];
     CHECK(anna.line == 2);
     CHECK_FALSE(anna.error);
     CHECK(anna.values.email == "anna@example.org");
@@ -71,24 +71,24 @@ TEST_CASE("each row is a student or says which column is wrong")
     CHECK(anna.values.stepik_user_id == 900);
     CHECK(anna.values.first_code->expose() == "123456789");
     CHECK(anna.values.locale == "uk");
-    CHECK_FALSE(t.rows[1].error);
-    CHECK_FALSE(t.rows[1].values.first_code);
-    CHECK(t.rows[1].values.locale == "ru");
-    CHECK(row_error_text(t.rows[2]) == "email missing_field");
-    CHECK(row_error_text(t.rows[3]) == "email invalid_value");
-    CHECK(t.rows[3].email == "no address");
-    CHECK(row_warning_text(t.rows[4]) == "boom_code invalid_value");
-    CHECK(t.rows[4].warning->detail.in_english().starts_with("The code has 8 digits"));
-    CHECK(row_warning_text(t.rows[5]) == "stepik_user_id invalid_value");
-    CHECK_FALSE(t.rows[6].error);
-    CHECK(t.rows[6].warning.value().column == "locale");
-    CHECK(row_error_text(t.rows[7]) == "email duplicate_in_file");
-    for (const auto& row : {t.rows[8], t.rows[9]}) {
+    CHECK_FALSE(parsed.rows[1].error);
+    CHECK_FALSE(parsed.rows[1].values.first_code);
+    CHECK(parsed.rows[1].values.locale == "ru");
+    CHECK(row_error_text(parsed.rows[2]) == "email missing_field");
+    CHECK(row_error_text(parsed.rows[3]) == "email invalid_value");
+    CHECK(parsed.rows[3].email == "no address");
+    CHECK(row_warning_text(parsed.rows[4]) == "boom_code invalid_value");
+    CHECK(parsed.rows[4].warning->detail.in_english().starts_with("The code has 8 digits"));
+    CHECK(row_warning_text(parsed.rows[5]) == "stepik_user_id invalid_value");
+    CHECK_FALSE(parsed.rows[6].error);
+    CHECK(parsed.rows[6].warning.value().column == "locale");
+    CHECK(row_error_text(parsed.rows[7]) == "email duplicate_in_file");
+    for (const auto& row : {parsed.rows[8], parsed.rows[9]}) {
         CHECK(row_warning_text(row) == "stepik_user_id duplicate_in_file");
         CHECK_FALSE(row.values.stepik_user_id);
     }
-    CHECK(t.rows[9].values.first_code); // two people may have the same code, and nobody is told
-    CHECK(row_error_text(t.rows[10]).empty());
+    CHECK(parsed.rows[9].values.first_code); // two people may have the same code, and nobody is told
+    CHECK(row_error_text(parsed.rows[10]).empty());
 }
 
 TEST_CASE("columns of forms, platforms and spreadsheets are recognized, as are emails without a header")
@@ -98,7 +98,7 @@ TEST_CASE("columns of forms, platforms and spreadsheets are recognized, as are e
         const char* table;
         const char* first; // "email first_name/last_name stepik phone" of the first student
     };
-    const auto e = GENERATE(Catch::Generators::values<example>({
+    const auto sample = GENERATE(Catch::Generators::values<example>({
         {"Отметка времени,Адрес электронной почты,Имя\n2026/01/02 3:04:05,a@example.org,Анна\n",
             "a@example.org Анна/ 0 -"},
         {"Timestamp,Email Address,Your name:\n1,a@example.org,Anna\n", "a@example.org Anna/ 0 -"},
@@ -148,14 +148,14 @@ TEST_CASE("columns of forms, platforms and spreadsheets are recognized, as are e
         {"1. a@example.org\n2) b@example.org\n", "a@example.org / 0 -"},
         {"1. Анна a@example.org (мама)\n", "a@example.org Анна/ 0 -"},
     }));
-    INFO(e.table);
-    const auto t = parse_student_table(e.table);
+    INFO(sample.table);
+    const auto t = parse_student_table(sample.table);
     REQUIRE_FALSE(t.rows.empty());
-    const auto& r = t.rows[0];
-    CHECK_FALSE(r.error);
-    CHECK(r.values.email + " " + r.values.first_name + "/" + r.values.last_name + " " +
-              std::to_string(r.values.stepik_user_id.value_or(0)) + " " + r.values.phone.value_or("-") ==
-          e.first);
+    const auto& row = t.rows[0];
+    CHECK_FALSE(row.error);
+    CHECK(row.values.email + " " + row.values.first_name + "/" + row.values.last_name + " " +
+              std::to_string(row.values.stepik_user_id.value_or(0)) + " " + row.values.phone.value_or("-") ==
+          sample.first);
 }
 
 TEST_CASE("the headings of our own exports are recognized in each language")
@@ -230,26 +230,27 @@ TEST_CASE("a placeholder for an empty value does not reject the row")
 {
     const auto phone = GENERATE("-", "нет", "немає", "#N/A", "+7 (___) ___-__-__", "+38 (0__) ___-__-__");
     INFO(phone);
-    const auto t = parse_student_table("email;Фамилия;Телефон;Stepik ID;Язык;Код доступа\na@example.org;—;" +
-                                       std::string(phone) + ";-;ru-RU;нет\nb@example.org;Null;12;;uk_UA;\n");
-    REQUIRE(t.rows.size() == 2);
-    CHECK(row_error_text(t.rows[0]).empty());
-    CHECK(t.rows[0].values.last_name.empty());
-    CHECK_FALSE(t.rows[0].values.phone);
-    CHECK_FALSE(t.rows[0].values.stepik_user_id);
-    CHECK(t.rows[0].values.locale == "ru");
-    CHECK(t.rows[1].values.last_name == "Null");
-    CHECK(t.rows[1].values.locale == "uk");
-    CHECK_FALSE(t.rows[1].error);
-    CHECK(t.rows[1].warning.value().column == "phone");
+    const auto parsed =
+        parse_student_table("email;Фамилия;Телефон;Stepik ID;Язык;Код доступа\na@example.org;—;" +
+                            std::string(phone) + ";-;ru-RU;нет\nb@example.org;Null;12;;uk_UA;\n");
+    REQUIRE(parsed.rows.size() == 2);
+    CHECK(row_error_text(parsed.rows[0]).empty());
+    CHECK(parsed.rows[0].values.last_name.empty());
+    CHECK_FALSE(parsed.rows[0].values.phone);
+    CHECK_FALSE(parsed.rows[0].values.stepik_user_id);
+    CHECK(parsed.rows[0].values.locale == "ru");
+    CHECK(parsed.rows[1].values.last_name == "Null");
+    CHECK(parsed.rows[1].values.locale == "uk");
+    CHECK_FALSE(parsed.rows[1].error);
+    CHECK(parsed.rows[1].warning.value().column == "phone");
 }
 
 TEST_CASE("an unrelated column with a familiar heading is ignored")
 {
-    const auto t =
+    const auto parsed =
         parse_student_table("email;Язык;Код;hash\na@example.org;Python;100200300;5f0c\nb@example.org;;\n");
-    CHECK(row_error_text(t.rows.at(0)).empty());
-    CHECK(t.unused == cells{"Язык", "Код", "hash"});
+    CHECK(row_error_text(parsed.rows.at(0)).empty());
+    CHECK(parsed.unused == cells{"Язык", "Код", "hash"});
 }
 
 TEST_CASE("rows with only checkboxes and row numbers are skipped")
@@ -281,15 +282,15 @@ TEST_CASE("phone numbers default to the importer's country")
     const std::string table = "email,Телефон\na@example.org,+38 (050) 123-45-67\n"
                               "b@example.org,8 916 123 45 67\nc@example.org,380501234567\n"
                               "d@example.org,067 123 45 67\ne@example.org,\n";
-    const auto t = parse_student_table(table, {"UA"});
-    REQUIRE(t.rows.size() == 5);
-    CHECK(t.rows[0].values.phone == "380501234567");
-    CHECK(t.rows[1].values.phone == "79161234567");
-    CHECK(row_error_text(t.rows[2]).empty()); // of the same family
-    CHECK(row_warning_text(t.rows[2]) == "phone duplicate_in_file");
-    CHECK_FALSE(t.rows[2].values.phone);
-    CHECK(t.rows[3].values.phone == "380671234567");
-    CHECK_FALSE(t.rows[4].values.phone);
+    const auto parsed = parse_student_table(table, {"UA"});
+    REQUIRE(parsed.rows.size() == 5);
+    CHECK(parsed.rows[0].values.phone == "380501234567");
+    CHECK(parsed.rows[1].values.phone == "79161234567");
+    CHECK(row_error_text(parsed.rows[2]).empty()); // of the same family
+    CHECK(row_warning_text(parsed.rows[2]) == "phone duplicate_in_file");
+    CHECK_FALSE(parsed.rows[2].values.phone);
+    CHECK(parsed.rows[3].values.phone == "380671234567");
+    CHECK_FALSE(parsed.rows[4].values.phone);
     CHECK(parse_student_table(table).rows[3].warning.value().column == "phone");
 }
 
@@ -310,14 +311,14 @@ TEST_CASE("a form with a file is read part by part")
     CHECK(is_multipart_type(type));
     CHECK(is_multipart_type("Multipart/Form-Data ; boundary=x"));
     CHECK_FALSE(is_multipart_type("application/x-www-form-urlencoded"));
-    const auto f = multipart::parse(type, body);
-    CHECK(f.text("csrf") == "abc");
-    CHECK(f.content("file") == "email\r\n\r\nanna@example.org\r\n--xY\r\n");
-    CHECK(f.file_name("file") == "stud;ents \xd0\xb0.csv");
-    CHECK(f.content("table").empty());
-    CHECK(f.text("table").empty());
-    CHECK(f.content("nothing").empty());
-    CHECK_THROWS_AS(f.text("nothing"), request_error);
+    const auto form = multipart::parse(type, body);
+    CHECK(form.text("csrf") == "abc");
+    CHECK(form.content("file") == "email\r\n\r\nanna@example.org\r\n--xY\r\n");
+    CHECK(form.file_name("file") == "stud;ents \xd0\xb0.csv");
+    CHECK(form.content("table").empty());
+    CHECK(form.text("table").empty());
+    CHECK(form.content("nothing").empty());
+    CHECK_THROWS_AS(form.text("nothing"), request_error);
 }
 
 TEST_CASE("a truncated form, or one with a repeated field, is rejected")

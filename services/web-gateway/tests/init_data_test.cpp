@@ -63,11 +63,11 @@ std::string signed_by_bot(std::vector<std::string> lines)
            "hash=" + base::to_hex(base::hmac_sha256(base::hmac_sha256("WebAppData", bot.expose()), all));
 }
 
-std::string replace_text(std::string text, const std::string& what, const std::string& instead)
+std::string replace_text(std::string text, const std::string& old_text, const std::string& instead)
 {
-    const auto from = text.find(what);
+    const auto from = text.find(old_text);
     REQUIRE(from != std::string::npos);
-    return text.replace(from, what.size(), instead);
+    return text.replace(from, old_text.size(), instead);
 }
 
 constexpr const char* not_signed = "the signature does not match any configured bot.";
@@ -76,10 +76,10 @@ constexpr const char* not_signed = "the signature does not match any configured 
 
 TEST_CASE("signed initData is accepted and yields user, time and start parameter")
 {
-    const auto got = verify_init_data(sample_init_data, {bot}, then);
-    CHECK(got.user.starts_with(R"({"id":424242,"first_name":"Анна & Co","last_name":"O'Hara")"));
-    CHECK(got.start_param == "lesson_501");
-    CHECK(got.hash == "7b3c08a15a5ebc6a02eba2a3069cb7c8ef7ca114dd945d3ccc4b611b249137d3");
+    const auto verified = verify_init_data(sample_init_data, {bot}, then);
+    CHECK(verified.user.starts_with(R"({"id":424242,"first_name":"Анна & Co","last_name":"O'Hara")"));
+    CHECK(verified.start_param == "lesson_501");
+    CHECK(verified.hash == "7b3c08a15a5ebc6a02eba2a3069cb7c8ef7ca114dd945d3ccc4b611b249137d3");
     CHECK(verification_outcome(sample_init_data, then, {base::secret("1:other"), bot}) ==
           "fine"); // of several bots
     CHECK(verification_outcome(signed_by_bot({"auth_date=1767355200", R"(user={"id":1})"})) == "fine");
@@ -152,7 +152,7 @@ TEST_CASE("malformed initData is rejected before its signature is checked")
     CHECK(verification_outcome(many) == "too many fields.");
     // Two fields in one: the same lines, so the same signature.
     const auto two = signed_by_bot({"auth_date=1767355200", R"(user={"id":1})", "zone=5"});
-    const auto one = replace_text(two, "zone=5&", "");
-    CHECK(verification_outcome(replace_text(one, "%7D", "%7D%0Azone%3D5")) ==
+    const auto single = replace_text(two, "zone=5&", "");
+    CHECK(verification_outcome(replace_text(single, "%7D", "%7D%0Azone%3D5")) ==
           "a field contains control characters.");
 }

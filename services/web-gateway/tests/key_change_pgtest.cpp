@@ -16,31 +16,32 @@ struct cohorts : course_pages_fixture
     {
         for (const std::string id : {"5", "6", "7", "9", "10", "11"}) {
             REQUIRE(
-                g.call("PUT", "/v1/courses/" + id,
-                     R"({"stepik_client_id": "right-id", "stepik_client_secret": "old-secret",
+                gateway
+                    .call("PUT", "/v1/courses/" + id,
+                        R"({"stepik_client_id": "right-id", "stepik_client_secret": "old-secret",
                     "boomstream_api_key": "old-key", "title": "Cohort )" +
-                         id + R"(", "default_subscription": ")" + (id == "7" ? "OTHER" : "GROUP1") + "\"}")
+                            id + R"(", "default_subscription": ")" + (id == "7" ? "OTHER" : "GROUP1") + "\"}")
                     .status < 300);
             if (id != "10")
                 sign_in_as(R"({"role": "author", "course_id": )" + id + "}");
         }
-        g.sql("update catalog.lesson_media set subscription_code = null;"
-              "update catalog.courses set state = 'paused', archived_at = now() where course_id = 6;"
-              "update catalog.courses set stepik_keys_owner_id = '" +
-              anna + "', boomstream_key_owner_id = '" + anna + "' where course_id <> 11");
+        gateway.sql("update catalog.lesson_media set subscription_code = null;"
+                    "update catalog.courses set state = 'paused', archived_at = now() where course_id = 6;"
+                    "update catalog.courses set stepik_keys_owner_id = '" +
+                    anna + "', boomstream_key_owner_id = '" + anna + "' where course_id <> 11");
     }
 
     // The courses whose `column` equals that of course 5.
     std::string courses_like_first(const std::string& column)
     {
-        return g.query_value(
+        return gateway.query_value(
             "select string_agg(course_id::text, ' ' order by course_id) from catalog.courses where " +
             column + " = (select " + column + " from catalog.courses where course_id = 5)");
     }
 
     page_response put_as_anna(const std::string& body)
     {
-        browser tool(g, site.port());
+        test_browser tool(gateway, site.port());
         return tool.send(
             "PUT", "/v1/courses/5", body, {{"Authorization", "Bearer " + create_api_key(anna, {"courses"})}});
     }
@@ -51,7 +52,7 @@ struct cohorts : course_pages_fixture
 TEST_CASE_METHOD(
     cohorts, "a key is changed once, and a course that cannot verify it keeps the old one", "[keys]")
 {
-    CHECK(at.get("/admin/courses/connect?course=5")
+    CHECK(staff_browser.get("/admin/courses/connect?course=5")
             .contains("if it works there: Cohort 6, Cohort 7, Cohort 9."));
 
     // Boomstream rejects the stored key, which must not block the change at Stepik.
@@ -64,8 +65,9 @@ TEST_CASE_METHOD(
     CHECK(submit_connect_form("5", "right-id", "", "right-key", "GROUP1")
             .contains("Cohort 7</a> (Boomstream). No subscription with this code"));
     CHECK(courses_like_first("boomstream_key_hmac") == "5 6 9");
-    CHECK(g.query_value("select state from catalog.courses where course_id = 6") == "paused");
-    CHECK(g.count_rows("accounts.audit_log where target = 'course/6' and actor = 'user/" + anna + "'") == 2);
+    CHECK(gateway.query_value("select state from catalog.courses where course_id = 6") == "paused");
+    CHECK(gateway.count_rows(
+              "accounts.audit_log where target = 'course/6' and actor = 'user/" + anna + "'") == 2);
 }
 
 TEST_CASE_METHOD(cohorts, "the API changes a user's key in all their courses", "[keys]")
@@ -82,13 +84,13 @@ TEST_CASE_METHOD(cohorts, "the API changes a user's key in all their courses", "
     CHECK(done.at("/other_courses/1/problem") == "subscription_not_found");
     CHECK(courses_like_first("boomstream_key_hmac") == "5 6 9");
 
-    REQUIRE(g.call("PUT", "/v1/courses/5", R"({"stepik_client_secret": "of-operator"})").status == 200);
+    REQUIRE(gateway.call("PUT", "/v1/courses/5", R"({"stepik_client_secret": "of-operator"})").status == 200);
     CHECK(courses_like_first("stepik_secret_hmac") == "5");
 }
 
 TEST_CASE_METHOD(cohorts, "a co-author replaces another person's key in one course only", "[keys]")
 {
-    g.sql("update catalog.courses set boomstream_key_owner_id = gen_random_uuid() where course_id = 5");
+    gateway.sql("update catalog.courses set boomstream_key_owner_id = gen_random_uuid() where course_id = 5");
     CHECK(submit_connect_form("5", "right-id", "", "right-key", "GROUP1").status == 303);
     CHECK(courses_like_first("boomstream_key_hmac") == "5");
 }

@@ -23,19 +23,19 @@ std::string iframe_url(const page_response& page)
                : std::string();
 }
 
-fields watch_fields(browser& b, int part = 1, int course = 5)
+fields watch_fields(test_browser& browser, int part = 1, int course = 5)
 {
-    return {{"csrf", b.csrf()}, {"course", std::to_string(course)}, {"part", std::to_string(part)}};
+    return {{"csrf", browser.csrf()}, {"course", std::to_string(course)}, {"part", std::to_string(part)}};
 }
 
 // Presses "Watch" and looks at the page that follows; the frame's address.
-std::string click_watch(browser& b, int lesson = 501)
+std::string click_watch(test_browser& browser, int lesson = 501)
 {
     const auto path = "/lessons/" + std::to_string(lesson);
-    const auto asked = b.post(path + "/watch", watch_fields(b));
-    CHECK(asked.status == 303);
-    REQUIRE(asked.header("Location") == path + "?course=5#part-1");
-    const auto frame = iframe_url(b.get(path + "?course=5"));
+    const auto response = browser.post(path + "/watch", watch_fields(browser));
+    CHECK(response.status == 303);
+    REQUIRE(response.header("Location") == path + "?course=5#part-1");
+    const auto frame = iframe_url(browser.get(path + "?course=5"));
     REQUIRE_FALSE(frame.empty());
     return frame;
 }
@@ -44,14 +44,16 @@ std::string click_watch(browser& b, int lesson = 501)
 
 TEST_CASE("an unlocked lesson offers its parts in order, the lesson on Stepik and its neighbours")
 {
-    classroom c;
-    REQUIRE(c.g.call("PUT", "/v1/courses/5/lessons/502/media",
-                   R"({"parts": [{"part": 2, "boom_media": "BBBBBBB2", "subscription_code": "SBBBBBBBB"},
+    classroom school;
+    REQUIRE(school.gateway
+                .call("PUT", "/v1/courses/5/lessons/502/media",
+                    R"({"parts": [{"part": 2, "boom_media": "BBBBBBB2", "subscription_code": "SBBBBBBBB"},
                         {"part": 1, "boom_media": "BBBBBBBB", "title": "Begin", "subscription_code": "SBBBBBBBB"}]})")
                 .status == 200);
-    c.g.sql("update fixture.v_grants set state = 'confirmed', confirmed_at = now() where lesson_id = 502");
-    c.sign_in();
-    const auto page = c.b.get("/lessons/502");
+    school.gateway.sql(
+        "update fixture.v_grants set state = 'confirmed', confirmed_at = now() where lesson_id = 502");
+    school.sign_in();
+    const auto page = school.browser.get("/lessons/502");
     CHECK(page.status == 200);
     CHECK(page.header("Cache-Control") == "no-store");
     CHECK(page.contains("<title>Loops · Coursegate</title>"));
@@ -64,7 +66,7 @@ TEST_CASE("an unlocked lesson offers its parts in order, the lesson on Stepik an
     CHECK(first < second);
     CHECK(second != std::string::npos);
     CHECK(iframe_url(page).empty()); // no link before somebody asks for it
-    CHECK_FALSE(c.b.get("/lessons/501").contains("rel=\"prev\""));
+    CHECK_FALSE(school.browser.get("/lessons/501").contains("rel=\"prev\""));
 
     // Boomstream may be framed here, and on no other page.
     CHECK(
@@ -73,39 +75,40 @@ TEST_CASE("an unlocked lesson offers its parts in order, the lesson on Stepik an
         "frame-src 'self' https://play.boomstream.com https://play.boomstream.net https://play.boomstream.dev "
         "https://play.boomstream.org");
     CHECK(page.header("Referrer-Policy") == "strict-origin");
-    CHECK(c.dashboard().header("Content-Security-Policy").find("boomstream") == std::string::npos);
+    CHECK(school.dashboard().header("Content-Security-Policy").find("boomstream") == std::string::npos);
 
-    CHECK(c.b.post("/lessons/502/watch", watch_fields(c.b, 2)).header("Location") ==
+    CHECK(school.browser.post("/lessons/502/watch", watch_fields(school.browser, 2)).header("Location") ==
           "/lessons/502?course=5#part-2");
-    CHECK(c.b.get(iframe_url(c.b.get("/lessons/502")), iframe_headers).header("Location") ==
-          "https://play.boomstream.com/BBBBBBB2?id_recovery=731904652");
+    CHECK(school.browser.get(iframe_url(school.browser.get("/lessons/502")), iframe_headers)
+              .header("Location") == "https://play.boomstream.com/BBBBBBB2?id_recovery=731904652");
 }
 
 TEST_CASE("the main action is the next lesson, unless the lesson itself is locked or unwatched")
 {
-    classroom c;
-    c.sign_in();
+    classroom school;
+    school.sign_in();
     const std::string solve_next = "<a class=\"button\" href=\"https://stepik.org/lesson/504/step/4\">";
-    CHECK_FALSE(c.b.get("/lessons/503").contains(solve_next));
-    c.set_grant(503, "confirmed", "now()");
-    CHECK_FALSE(c.b.get("/lessons/503").contains("<a class=\"button\""));
-    c.g.sql(
+    CHECK_FALSE(school.browser.get("/lessons/503").contains(solve_next));
+    school.set_grant(503, "confirmed", "now()");
+    CHECK_FALSE(school.browser.get("/lessons/503").contains("<a class=\"button\""));
+    school.gateway.sql(
         "insert into accounts.playback_positions (user_id, course_id, lesson_id, part, ended_at) values ('" +
-        c.anna + "', 5, 503, 1, now())");
-    const auto page = c.b.get("/lessons/503");
+        school.anna + "', 5, 503, 1, now())");
+    const auto page = school.browser.get("/lessons/503");
     CHECK((page.contains("<small>Lesson 3") && !page.contains("Lesson 3 of")));
     REQUIRE(page.contains(solve_next));
     CHECK(page.text.find("<a class=\"button\"") == page.text.rfind("<a class=\"button\""));
-    c.g.sql("delete from catalog.lesson_media where lesson_id in (502, 503)"); // nothing is to be done there
-    CHECK(c.b.get("/lessons/501").contains("rel=\"next\" href=\"/lessons/504?course=5\""));
+    school.gateway.sql(
+        "delete from catalog.lesson_media where lesson_id in (502, 503)"); // nothing is to be done there
+    CHECK(school.browser.get("/lessons/501").contains("rel=\"next\" href=\"/lessons/504?course=5\""));
 }
 
 TEST_CASE("the lesson page has the lesson list, the next video and the homework", "[with-fulfilment]")
 {
-    classroom c;
-    c.set_grant(502, "confirmed", "now()");
-    c.sign_in();
-    const auto page = c.b.get("/lessons/501");
+    classroom school;
+    school.set_grant(502, "confirmed", "now()");
+    school.sign_in();
+    const auto page = school.browser.get("/lessons/501");
     CHECK(page.contains("href=\"/lessons/501?course=5\" aria-current=\"page\">"));
     CHECK(page.contains("id=\"listed-module-5-50\" open>"));
     CHECK(page.contains("id=\"listed-module-5-51\">"));
@@ -113,7 +116,7 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
     CHECK(page.contains("action=\"/lessons/502/watch\" data-view="));
     CHECK_FALSE(page.contains("id=\"homework\""));
 
-    c.g.sql(R"(
+    school.gateway.sql(R"(
     insert into fulfilment.packages (package_id, course_id, title, submissions_per_day, lease_seconds, max_attempts, retry_seconds)
       values ('00000000-0000-7000-8000-000000000001', 5, 'Reviews', 1, 60, 1, 0);
     create table fixture.v_bought_goods (like billing.v_bought_goods);
@@ -125,52 +128,53 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
     insert into fixture.tasks select 'fulfilment', who, 5, 501, 7, 'loops.py', 'done', said, now(), '/homework?task=t',
       '/homework?package=' || item_id || '&reply_to=t' from fixture.v_bought_goods,
       lateral (values (user_id, 'Use <b>for</b>.'), (gen_random_uuid(), 'Of another student')) v (who, said))");
-    const auto sent = c.b.get("/lessons/501");
+    const auto sent = school.browser.get("/lessons/501");
     CHECK(sent.contains(
         "href=\"/homework?package=00000000-0000-7000-8000-000000000001&amp;lesson=501\">Submit homework</a>"));
     CHECK(sent.contains(">Use &lt;b&gt;for&lt;/b&gt;.</p>"));
     CHECK(sent.contains(
         "href=\"/homework?package=00000000-0000-7000-8000-000000000001&amp;reply_to=t\">Reply</a>"));
     CHECK_FALSE(sent.contains("Of another student"));
-    CHECK_FALSE(c.b.get("/lessons/502").contains("loops.py"));
-    c.g.sql(
+    CHECK_FALSE(school.browser.get("/lessons/502").contains("loops.py"));
+    school.gateway.sql(
         "update fixture.tasks set lesson_id = 504; delete from catalog.lesson_media where lesson_id = 504;"
         "update fixture.v_structure set is_removed = true where lesson_id = 504;"
         "update catalog.lesson_media set former_lesson_ids = '{504}' where lesson_id = 501");
-    CHECK(c.b.get("/lessons/501").contains("loops.py")); // it follows the video of a deleted lesson
+    CHECK(
+        school.browser.get("/lessons/501").contains("loops.py")); // it follows the video of a deleted lesson
 
-    c.g.sql(
+    school.gateway.sql(
         "insert into fulfilment.quota_days select user_id, item_id, current_date, now() + interval '1 hour' from fixture.v_bought_goods;"
         "insert into fulfilment.tasks (task_id, package_id, order_id, user_id, day)"
         " select gen_random_uuid(), item_id, order_id, user_id, current_date from fixture.v_bought_goods");
-    CHECK(c.b.get("/lessons/501").contains("You have reached the daily limit."));
-    CHECK_FALSE(c.b.get("/lessons/501").contains("href=\"/homework?package="));
-    c.g.sql("update fulfilment.quota_days set ends_at = now()");
-    CHECK(c.b.get("/lessons/501").contains("Submit homework"));
+    CHECK(school.browser.get("/lessons/501").contains("You have reached the daily limit."));
+    CHECK_FALSE(school.browser.get("/lessons/501").contains("href=\"/homework?package="));
+    school.gateway.sql("update fulfilment.quota_days set ends_at = now()");
+    CHECK(school.browser.get("/lessons/501").contains("Submit homework"));
 
     // The end of a package is not the end of access to its course.
-    c.g.sql("update fixture.v_bought_goods set until = now() + interval '1 day'");
-    c.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
+    school.gateway.sql("update fixture.v_bought_goods set until = now() + interval '1 day'");
+    school.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
     CHECK_FALSE(
-        c.signed_in_browser("clara@example.net", "333333333").get("/admin").contains("Access expires"));
+        school.signed_in_browser("clara@example.net", "333333333").get("/admin").contains("Access expires"));
 
-    c.g.sql("update fixture.v_bought_goods set until = now()"); // the answer stays
-    const auto later = c.b.get("/lessons/501");
+    school.gateway.sql("update fixture.v_bought_goods set until = now()"); // the answer stays
+    const auto later = school.browser.get("/lessons/501");
     CHECK(later.contains("loops.py"));
     CHECK_FALSE(later.contains("/homework?package="));
 }
 
 TEST_CASE("a video is played through a link that works once and is kept nowhere")
 {
-    classroom c;
-    c.sign_in();
-    const auto link = click_watch(c.b);
-    CHECK(c.g.last_audit().at("/action") == "video.watch");
-    CHECK(c.g.last_audit().at("/actor") == "user/" + c.anna);
-    CHECK(c.g.database_snapshot().find(link.substr(6)) == std::string::npos);
-    CHECK_FALSE(c.b.get("/lessons/501").contains("123456789"));
+    classroom school;
+    school.sign_in();
+    const auto link = click_watch(school.browser);
+    CHECK(school.gateway.last_audit().at("/action") == "video.watch");
+    CHECK(school.gateway.last_audit().at("/actor") == "user/" + school.anna);
+    CHECK(school.gateway.database_snapshot().find(link.substr(6)) == std::string::npos);
+    CHECK_FALSE(school.browser.get("/lessons/501").contains("123456789"));
 
-    const auto playback = c.b.get(link, iframe_headers);
+    const auto playback = school.browser.get(link, iframe_headers);
     CHECK(playback.status == 302);
     CHECK(playback.header("Location") == "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
     CHECK(playback.header("Cache-Control") == "no-store");
@@ -178,227 +182,237 @@ TEST_CASE("a video is played through a link that works once and is kept nowhere"
     CHECK(has(playback.header("Content-Security-Policy"), "frame-ancestors 'self'"));
     CHECK(playback.text.empty());
 
-    const auto again = c.b.get(link, iframe_headers);
+    const auto again = school.browser.get(link, iframe_headers);
     CHECK(again.status == 410);
     CHECK(again.header("Cache-Control") == "no-store");
     CHECK(again.contains("This video link has expired"));
     CHECK(again.contains("action=\"/lessons/501/watch\" target=\"_top\""));
     CHECK(has(again.header("Content-Security-Policy"), "frame-ancestors 'self'"));
-    CHECK(iframe_url(c.b.get("/lessons/501")).empty()); // a reload offers the button again
-    CHECK(c.b.post("/lessons/501/watch",
-                 {{"csrf", again.hidden_field("csrf")}, {"course", again.hidden_field("course")},
-                     {"part", again.hidden_field("part")}})
+    CHECK(iframe_url(school.browser.get("/lessons/501")).empty()); // a reload offers the button again
+    CHECK(school.browser
+              .post("/lessons/501/watch",
+                  {{"csrf", again.hidden_field("csrf")}, {"course", again.hidden_field("course")},
+                      {"part", again.hidden_field("part")}})
               .status == 303);
-    CHECK(iframe_url(c.b.get("/lessons/501")) != link);
+    CHECK(iframe_url(school.browser.get("/lessons/501")) != link);
 }
 
 TEST_CASE("a form that is posted into the frame leads to the player at once, with the guarantees of a link")
 {
-    classroom c;
-    c.sign_in();
+    classroom school;
+    school.sign_in();
     const auto post = [&](char digit, const header_list& headers, const std::string& csrf) {
-        return c.b.post("/lessons/501/watch",
+        return school.browser.post("/lessons/501/watch",
             {{"csrf", csrf}, {"course", "5"}, {"part", "1"}, {"link", std::string(64, digit)}}, headers);
     };
     CHECK(post('a', iframe_headers, "guessed").status == 403);
-    CHECK(post('a', {{"Sec-Fetch-Dest", "document"}}, c.b.csrf()).status == 403);
-    CHECK(post('a', {{"Sec-Fetch-Dest", "empty"}}, c.b.csrf()).status == 403);
+    CHECK(post('a', {{"Sec-Fetch-Dest", "document"}}, school.browser.csrf()).status == 403);
+    CHECK(post('a', {{"Sec-Fetch-Dest", "empty"}}, school.browser.csrf()).status == 403);
 
-    const auto playback = post('a', iframe_headers, c.b.csrf());
+    const auto playback = post('a', iframe_headers, school.browser.csrf());
     CHECK(playback.header("Location") == "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
     CHECK(playback.header("Cache-Control") == "no-store");
     CHECK(playback.header("Referrer-Policy") == "strict-origin");
-    CHECK(c.g.last_audit().at("/action") == "video.watch");
-    CHECK(c.g.count_rows("accounts.lesson_views, accounts.playback_attempts") == 1);
+    CHECK(school.gateway.last_audit().at("/action") == "video.watch");
+    CHECK(school.gateway.count_rows("accounts.lesson_views, accounts.playback_attempts") == 1);
     const std::string secret(64, 'a');
-    CHECK(c.g.database_snapshot().find(secret) == std::string::npos);
-    CHECK(c.b.post("/play/" + secret, {}).status == 202);
+    CHECK(school.gateway.database_snapshot().find(secret) == std::string::npos);
+    CHECK(school.browser.post("/play/" + secret, {}).status == 202);
 
-    CHECK(post('a', iframe_headers, c.b.csrf()).status == 410);
-    CHECK(c.b.get("/play/" + secret, iframe_headers).status == 410);
-    c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now()");
-    CHECK(post('b', iframe_headers, c.b.csrf()).contains("no longer have access to this video"));
+    CHECK(post('a', iframe_headers, school.browser.csrf()).status == 410);
+    CHECK(school.browser.get("/play/" + secret, iframe_headers).status == 410);
+    school.gateway.sql("update fixture.v_grants set state = 'revoked', revoked_at = now()");
+    CHECK(post('b', iframe_headers, school.browser.csrf()).contains("no longer have access to this video"));
 }
 
 TEST_CASE("a link is for a frame, for a minute, and for the session that asked")
 {
-    classroom c;
-    c.sign_in();
-    const auto link = click_watch(c.b);
-    CHECK(c.b.get(link, {{"Sec-Fetch-Dest", "document"}}).status == 403);
-    CHECK(c.b.send("HEAD", link, "", iframe_headers).status == 403);
+    classroom school;
+    school.sign_in();
+    const auto link = click_watch(school.browser);
+    CHECK(school.browser.get(link, {{"Sec-Fetch-Dest", "document"}}).status == 403);
+    CHECK(school.browser.send("HEAD", link, "", iframe_headers).status == 403);
 
-    browser other(c.g); // her phone
+    test_browser other(school.gateway); // her phone
     REQUIRE(other.sign_in("anna@example.org", "123456789").status == 303);
     const auto elsewhere = other.get(link, iframe_headers);
     CHECK(elsewhere.status == 410);
     CHECK_FALSE(elsewhere.contains("/watch\"")); // it is not told which lesson that was
-    browser anonymous(c.g);
+    test_browser anonymous(school.gateway);
     CHECK(anonymous.get(link, iframe_headers).status == 410);
     CHECK(anonymous.get("/play/short").status == 410);
-    CHECK(c.g.count_rows("accounts.play_links where used_at is null") == 1);
+    CHECK(school.gateway.count_rows("accounts.play_links where used_at is null") == 1);
 
     SECTION("an older browser does not say where it shows a page")
     {
-        CHECK(c.b.get(link).status == 302);
+        CHECK(school.browser.get(link).status == 302);
     }
     SECTION("after its minute")
     {
-        CHECK(c.g.query_value(
+        CHECK(school.gateway.query_value(
                   "select round(extract(epoch from expires_at - created_at)) from accounts.play_links") ==
               "60");
-        c.g.sql("update accounts.play_links set expires_at = now()");
-        CHECK(iframe_url(c.b.get("/lessons/501")).empty());
-        const auto old = c.b.get(link, iframe_headers);
+        school.gateway.sql("update accounts.play_links set expires_at = now()");
+        CHECK(iframe_url(school.browser.get("/lessons/501")).empty());
+        const auto old = school.browser.get(link, iframe_headers);
         CHECK(old.status == 410);
         CHECK(old.contains("action=\"/lessons/501/watch\""));
     }
     SECTION("after signing out")
     {
-        c.b.post("/logout", {{"csrf", c.b.csrf()}});
-        CHECK(c.g.count_rows("accounts.play_links") == 0);
+        school.browser.post("/logout", {{"csrf", school.browser.csrf()}});
+        CHECK(school.gateway.count_rows("accounts.play_links") == 0);
     }
     SECTION("pressed twice, the second link counts")
     {
-        const auto second = click_watch(c.b);
+        const auto second = click_watch(school.browser);
         CHECK(second != link);
-        CHECK(c.b.get(link, iframe_headers).status == 410);
-        CHECK(c.b.get(second, iframe_headers).status == 302);
+        CHECK(school.browser.get(link, iframe_headers).status == 410);
+        CHECK(school.browser.get(second, iframe_headers).status == 302);
     }
 }
 
 TEST_CASE("a locked video never plays")
 {
-    classroom c;
-    c.sign_in();
-    const auto csrf = c.b.csrf();
-    const auto before = c.g.database_snapshot();
-    const auto refused = c.b.post("/lessons/504/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
+    classroom school;
+    school.sign_in();
+    const auto csrf = school.browser.csrf();
+    const auto before = school.gateway.database_snapshot();
+    const auto refused =
+        school.browser.post("/lessons/504/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
     CHECK(refused.status == 303);
     CHECK(refused.header("Location") == "/lessons/504?course=5"); // where it says why
-    c.b.post(
+    school.browser.post(
         "/lessons/502/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}}); // asked for, not confirmed
-    c.b.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "7"}});
+    school.browser.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "7"}});
+    CHECK(school.browser.post("/lessons/501/watch", {{"csrf", "guessed"}, {"course", "5"}, {"part", "1"}})
+              .status == 403);
     CHECK(
-        c.b.post("/lessons/501/watch", {{"csrf", "guessed"}, {"course", "5"}, {"part", "1"}}).status == 403);
-    CHECK(c.b.post("/lessons/999/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}}).status == 404);
-    CHECK(c.b.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "6"}, {"part", "1"}}).status == 404);
-    CHECK(c.g.database_snapshot() == before);
+        school.browser.post("/lessons/999/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}}).status ==
+        404);
+    CHECK(
+        school.browser.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "6"}, {"part", "1"}}).status ==
+        404);
+    CHECK(school.gateway.database_snapshot() == before);
 
     // One part's grant is another subscription's.
-    c.g.sql("update fixture.v_grants set subscription_code = 'OTHER' where lesson_id = 501");
-    c.b.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
-    CHECK(c.g.database_snapshot() == before);
-    c.g.sql("update fixture.v_grants set subscription_code = 'SAAAAAAAA' where lesson_id = 501");
+    school.gateway.sql("update fixture.v_grants set subscription_code = 'OTHER' where lesson_id = 501");
+    school.browser.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
+    CHECK(school.gateway.database_snapshot() == before);
+    school.gateway.sql("update fixture.v_grants set subscription_code = 'SAAAAAAAA' where lesson_id = 501");
 
     // Closed in the minute between.
-    const auto link = click_watch(c.b);
-    c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'author',"
-            " revoke_reason = 'refund' where lesson_id = 501");
-    const auto closed = c.b.get(link, iframe_headers);
+    const auto link = click_watch(school.browser);
+    school.gateway.sql(
+        "update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'author',"
+        " revoke_reason = 'refund' where lesson_id = 501");
+    const auto closed = school.browser.get(link, iframe_headers);
     CHECK(closed.status == 403);
     CHECK(closed.contains("no longer have access to this video"));
     CHECK_FALSE(closed.headers.has("Location"));
 
     // Somebody else's lesson leads to the page that says how to join its course.
-    REQUIRE(
-        c.g.call("POST", "/v1/users", R"({"email": "boris@example.org", "boom_code": "223456789"})").status ==
-        201);
-    browser boris(c.g);
+    REQUIRE(school.gateway
+                .call("POST", "/v1/users", R"({"email": "boris@example.org", "boom_code": "223456789"})")
+                .status == 201);
+    test_browser boris(school.gateway);
     REQUIRE(boris.sign_in("boris@example.org", "223456789").status == 303);
-    c.g.sql("insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users");
+    school.gateway.sql(
+        "insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users");
     CHECK(boris.get("/lessons/501").header("Location") == "/go/5/501");
     CHECK(boris.get("/lessons/x").status == 404);
 }
 
 TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
 {
-    classroom c;
-    c.sign_in();
-    const auto frame = click_watch(c.b);
-    CHECK(c.b.post(frame, {}).status == 404); // nothing has been sent on to the player yet
-    REQUIRE(c.b.get(frame, iframe_headers).status == 302);
-    CHECK(c.b.post(frame, {}).status == 202);
-    CHECK(c.b.post(frame, {}).status == 202);
-    CHECK(c.g.count_events("device_reset_requested") == 1);
-    const auto event = c.g.last_event("device_reset_requested");
+    classroom school;
+    school.sign_in();
+    const auto frame = click_watch(school.browser);
+    CHECK(school.browser.post(frame, {}).status == 404); // nothing has been sent on to the player yet
+    REQUIRE(school.browser.get(frame, iframe_headers).status == 302);
+    CHECK(school.browser.post(frame, {}).status == 202);
+    CHECK(school.browser.post(frame, {}).status == 202);
+    CHECK(school.gateway.count_events("device_reset_requested") == 1);
+    const auto event = school.gateway.last_event("device_reset_requested");
     CHECK(event.at("/data/lesson_id") == "501");
-    CHECK(browser(c.g).post(frame, {}).status == 404); // it is this session's
+    CHECK(test_browser(school.gateway).post(frame, {}).status == 404); // it is this session's
 
-    c.g.sql("insert into fixture.v_buyer_requests values ('" + event.at("/data/request_id") + "', '" +
-            c.anna + "', 5, 'done', '', now())");
-    CHECK(c.b.post(frame, {}).contains("so try again if it does not start"));
+    school.gateway.sql("insert into fixture.v_buyer_requests values ('" + event.at("/data/request_id") +
+                       "', '" + school.anna + "', 5, 'done', '', now())");
+    CHECK(school.browser.post(frame, {}).contains("so try again if it does not start"));
     const auto use_up = [&] {
-        c.g.sql("insert into fixture.v_exhausted_activations values ('" + c.anna +
-                "', 5, 'SAAAAAAAA', now(), false)");
+        school.gateway.sql("insert into fixture.v_exhausted_activations values ('" + school.anna +
+                           "', 5, 'SAAAAAAAA', now(), false)");
     };
     use_up();
-    const auto reported = c.b.post(frame, {});
+    const auto reported = school.browser.post(frame, {});
     CHECK(reported.status == 200);
     CHECK(reported.contains("reached the device limit"));
     CHECK(reported.contains("\"remedy\":\"contact\""));
     CHECK(reported.contains("\"lacks_devices\":true"));
-    c.g.sql("delete from fixture.v_exhausted_activations");
-    CHECK(c.b.post(frame, {}).contains("\"lacks_devices\":false")); // the page offers the video again
-    const auto retried = click_watch(c.b);
-    REQUIRE(c.b.get(retried, iframe_headers).status == 302);
-    CHECK(c.b.post(retried, {{"automatic", "1"}}).contains("\"remedy\":\"window\""));
+    school.gateway.sql("delete from fixture.v_exhausted_activations");
+    CHECK(school.browser.post(frame, {}).contains(
+        "\"lacks_devices\":false")); // the page offers the video again
+    const auto retried = click_watch(school.browser);
+    REQUIRE(school.browser.get(retried, iframe_headers).status == 302);
+    CHECK(school.browser.post(retried, {{"automatic", "1"}}).contains("\"remedy\":\"window\""));
     use_up();
 
     // The next link to the same video finds what is known.
-    const auto second = click_watch(c.b);
-    REQUIRE(c.b.get(second, iframe_headers).status == 302);
-    CHECK(c.b.post(second, {}).status == 200);
-    CHECK(c.g.count_events("device_reset_requested") == 1);
+    const auto second = click_watch(school.browser);
+    REQUIRE(school.browser.get(second, iframe_headers).status == 302);
+    CHECK(school.browser.post(second, {}).status == 200);
+    CHECK(school.gateway.count_events("device_reset_requested") == 1);
 
     // Boomstream may have lost the buyer since then.
-    c.g.sql("update accounts.requests set requested_at = requested_at - interval '2 minutes'");
-    const auto third = click_watch(c.b);
-    REQUIRE(c.b.get(third, iframe_headers).status == 302);
-    CHECK(c.b.post(third, {}).status == 202);
-    CHECK(c.g.count_events("device_reset_requested") == 2);
+    school.gateway.sql("update accounts.requests set requested_at = requested_at - interval '2 minutes'");
+    const auto third = click_watch(school.browser);
+    REQUIRE(school.browser.get(third, iframe_headers).status == 302);
+    CHECK(school.browser.post(third, {}).status == 202);
+    CHECK(school.gateway.count_events("device_reset_requested") == 2);
 }
 
 TEST_CASE("the student finds the code for the player on the lesson's page, and nobody else does")
 {
-    classroom c;
-    c.sign_in();
-    const auto page = c.b.get("/lessons/501");
+    classroom school;
+    school.sign_in();
+    const auto page = school.browser.get("/lessons/501");
     CHECK(page.contains("<strong>731-904-652</strong>"));
-    CHECK_FALSE(c.b.get("/lessons/502").contains("731-904-652")); // not open yet
-    CHECK_FALSE(c.dashboard().contains("731-904-652"));
-    const auto key = c.create_api_key(c.anna, {"me", "read"});
-    const auto reported = c.call_with_key(key, "GET", "/v1/me/lessons/501?course=5");
+    CHECK_FALSE(school.browser.get("/lessons/502").contains("731-904-652")); // not open yet
+    CHECK_FALSE(school.dashboard().contains("731-904-652"));
+    const auto key = school.create_api_key(school.anna, {"me", "read"});
+    const auto reported = school.call_with_key(key, "GET", "/v1/me/lessons/501?course=5");
     CHECK(reported.at("/state") == "open");
     CHECK_FALSE((has(reported.text, "731904652") || has(reported.text, "731-904-652")));
 
     // Another one is there from the next page on.
-    const auto link = click_watch(c.b);
-    c.set_boomstream_code("845120367", "SAAAAAAAA");
-    CHECK(c.b.get(link, iframe_headers).header("Location") ==
+    const auto link = click_watch(school.browser);
+    school.set_boomstream_code("845120367", "SAAAAAAAA");
+    CHECK(school.browser.get(link, iframe_headers).header("Location") ==
           "https://play.boomstream.com/AAAAAAAA?id_recovery=845120367");
 
     // Boomstream has lost the student for a moment.
-    const auto next = click_watch(c.b);
-    c.g.sql("delete from fixture.v_buyer_hashes");
-    CHECK(c.b.get(next, iframe_headers).status == 503);
+    const auto next = click_watch(school.browser);
+    school.gateway.sql("delete from fixture.v_buyer_hashes");
+    CHECK(school.browser.get(next, iframe_headers).status == 503);
 }
 
 TEST_CASE("a locked lesson gives the same explanation as GET /v1/access-explanation")
 {
-    classroom c;
-    c.sign_in();
-    CHECK(c.b.get("/lessons/502").contains("data-updating=\"true\"")); // the page waits with the reader
-    CHECK(c.b.get("/lessons/504").contains("data-updating=\"false\""));
+    classroom school;
+    school.sign_in();
+    CHECK(school.browser.get("/lessons/502")
+            .contains("data-updating=\"true\"")); // the page waits with the reader
+    CHECK(school.browser.get("/lessons/504").contains("data-updating=\"false\""));
     for (const int lesson : {502, 504}) {
         const auto id = std::to_string(lesson);
-        const auto why =
-            c.g.call("GET", "/v1/access-explanation?user=" + c.anna + "&course=5&lang=en&lesson=" + id);
-        const auto page = c.b.get("/lessons/" + id);
-        CHECK(page.contains(why.at("/student/sentence")));
+        const auto explanation = school.gateway.call(
+            "GET", "/v1/access-explanation?user=" + school.anna + "&course=5&lang=en&lesson=" + id);
+        const auto page = school.browser.get("/lessons/" + id);
+        CHECK(page.contains(explanation.at("/student/sentence")));
         CHECK_FALSE(page.contains("/watch\""));
     }
-    const auto tasks = c.b.get("/lessons/504");
+    const auto tasks = school.browser.get("/lessons/504");
     CHECK(tasks.contains("href=\"https://stepik.org/lesson/504/step/4\">Solve on Stepik</a>"));
     CHECK(tasks.contains("<progress value=\"1\" max=\"2\"")); // one of two tasks
     CHECK(tasks.contains("<dt>Progress synced from Stepik</dt><dd>3 minutes ago</dd>"));
@@ -406,37 +420,37 @@ TEST_CASE("a locked lesson gives the same explanation as GET /v1/access-explanat
 
 TEST_CASE("a lesson that was closed does not say when it was asked for")
 {
-    classroom c;
-    c.sign_in();
-    c.g.sql("update fixture.v_grants set requested_at = now()");
-    CHECK(c.b.get("/lessons/502").contains("Video access requested"));
-    c.g.sql(
+    classroom school;
+    school.sign_in();
+    school.gateway.sql("update fixture.v_grants set requested_at = now()");
+    CHECK(school.browser.get("/lessons/502").contains("Video access requested"));
+    school.gateway.sql(
         "insert into accounts.requests (request_id, kind, user_id, course_id, lesson_id, actor, reason) values (gen_random_uuid(), 'revoke', '" +
-        c.anna + "', 5, 502, 'olga', '')");
-    const auto closed = c.b.get("/lessons/502");
+        school.anna + "', 5, 502, 'olga', '')");
+    const auto closed = school.browser.get("/lessons/502");
     CHECK(closed.contains("The video for “Loops” is locked."));
     CHECK_FALSE(closed.contains("Video access requested"));
 }
 
 TEST_CASE("a student viewing a removed lesson is informed, and finds it in its new location")
 {
-    classroom c;
-    c.sign_in();
-    c.g.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
-    const auto gone = c.b.get("/lessons/504");
+    classroom school;
+    school.sign_in();
+    school.gateway.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
+    const auto gone = school.browser.get("/lessons/504");
     CHECK(gone.status == 200);
     CHECK(gone.contains("“Tasks” is no longer part of “Course 5” on Stepik."));
-    c.g.add_course(6);
-    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
-    CHECK(c.b.get("/lessons/504").contains("href=\"/dashboard?course=6\">"));
+    school.gateway.add_course(6);
+    school.gateway.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
+    CHECK(school.browser.get("/lessons/504").contains("href=\"/dashboard?course=6\">"));
 }
 
 TEST_CASE(
     "staff who open a student's link are led to the course, and to where they see the site as a student")
 {
-    classroom c;
-    c.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
-    auto author = c.signed_in_browser("author@example.org", "223456789");
+    classroom school;
+    school.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
+    auto author = school.signed_in_browser("author@example.org", "223456789");
     const auto page = author.get("/lessons/501");
     CHECK(page.status == 200);
     CHECK(page.contains("You are the author of this course."));
@@ -447,39 +461,39 @@ TEST_CASE(
     const auto own = author.get("/dashboard");
     CHECK(own.contains("You are not enrolled in any courses yet."));
     CHECK_FALSE(own.contains("different Stepik account"));
-    c.add_member("support@example.org", "323456789", R"({"role": "support"})");
-    CHECK(c.signed_in_browser("support@example.org", "323456789")
+    school.add_member("support@example.org", "323456789", R"({"role": "support"})");
+    CHECK(school.signed_in_browser("support@example.org", "323456789")
             .get("/lessons/501")
             .contains("You are not a student in this course."));
 }
 
 TEST_CASE("a lesson of several courses asks which one is meant")
 {
-    classroom c;
-    c.g.add_course(6);
-    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
-    c.sign_in();
-    const auto asked = c.b.get("/lessons/501");
-    CHECK(asked.status == 200);
-    CHECK(asked.contains("Select a course to continue."));
-    CHECK(asked.contains("<a href=\"/lessons/501?course=5\">Course 5</a>"));
-    CHECK(asked.contains("<a href=\"/lessons/501?course=6\">Course 6</a>"));
-    CHECK(c.b.get("/lessons/501?course=5").contains("/lessons/501/watch"));
-    CHECK_FALSE(c.b.get("/lessons/501?course=6").contains("/lessons/501/watch"));
-    CHECK(c.b.get("/lessons/501?course=7").status == 404);
-    CHECK(c.b.get("/lessons/501?course=x").status == 404);
-    CHECK(c.b.get("/dashboard?course=6").contains("href=\"/lessons/501?course=6\""));
+    classroom school;
+    school.gateway.add_course(6);
+    school.gateway.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
+    school.sign_in();
+    const auto response = school.browser.get("/lessons/501");
+    CHECK(response.status == 200);
+    CHECK(response.contains("Select a course to continue."));
+    CHECK(response.contains("<a href=\"/lessons/501?course=5\">Course 5</a>"));
+    CHECK(response.contains("<a href=\"/lessons/501?course=6\">Course 6</a>"));
+    CHECK(school.browser.get("/lessons/501?course=5").contains("/lessons/501/watch"));
+    CHECK_FALSE(school.browser.get("/lessons/501?course=6").contains("/lessons/501/watch"));
+    CHECK(school.browser.get("/lessons/501?course=7").status == 404);
+    CHECK(school.browser.get("/lessons/501?course=x").status == 404);
+    CHECK(school.browser.get("/dashboard?course=6").contains("href=\"/lessons/501?course=6\""));
 }
 
 TEST_CASE("no log has a link to a video or a code")
 {
-    classroom c;
-    second_gateway logged(c.g); // with an access log
+    classroom school;
+    second_gateway logged(school.gateway); // with an access log
     const testkit::captured_log log;
-    browser b(c.g, logged.port());
-    CHECK(b.sign_in("anna@example.org", "123456789").status == 303);
-    const auto link = click_watch(b);
-    const auto played = b.get(link, iframe_headers).status;
+    test_browser browser(school.gateway, logged.port());
+    CHECK(browser.sign_in("anna@example.org", "123456789").status == 303);
+    const auto link = click_watch(browser);
+    const auto played = browser.get(link, iframe_headers).status;
     CHECK(played == 302);
     CHECK(log.has("/play/{secret_id}"));
     for (const auto& secret : {link.substr(6), std::string("123456789"), std::string("731904652")})
@@ -488,52 +502,52 @@ TEST_CASE("no log has a link to a video or a code")
 
 TEST_CASE("play links are purged an hour after they expire")
 {
-    classroom c;
-    c.sign_in();
-    click_watch(c.b);
-    c.g.run([&]() -> async::task<void> { co_await purge_expired_rows(c.g.db()); });
-    CHECK(c.g.count_rows("accounts.play_links") == 1);
-    c.g.sql("update accounts.play_links set expires_at = now() - interval '61 minutes'");
-    c.g.run([&]() -> async::task<void> { co_await purge_expired_rows(c.g.db()); });
-    CHECK(c.g.count_rows("accounts.play_links") == 0);
+    classroom school;
+    school.sign_in();
+    click_watch(school.browser);
+    school.gateway.run([&]() -> async::task<void> { co_await purge_expired_rows(school.gateway.db()); });
+    CHECK(school.gateway.count_rows("accounts.play_links") == 1);
+    school.gateway.sql("update accounts.play_links set expires_at = now() - interval '61 minutes'");
+    school.gateway.run([&]() -> async::task<void> { co_await purge_expired_rows(school.gateway.db()); });
+    CHECK(school.gateway.count_rows("accounts.play_links") == 0);
 }
 
 TEST_CASE("the lesson search lists the matching lessons of one's own courses")
 {
-    classroom c;
-    c.sign_in();
+    classroom school;
+    school.sign_in();
     for (const auto* path : {"/dashboard", "/lessons/501"})
-        CHECK(c.b.get(path).contains("action=\"/lessons\""));
-    const auto found = c.b.get("/lessons?q=LOOP");
+        CHECK(school.browser.get(path).contains("action=\"/lessons\""));
+    const auto found = school.browser.get("/lessons?q=LOOP");
     CHECK((found.contains("/lessons/502?course=5") && !found.contains("/lessons/501")));
-    const auto none = c.b.get("/lessons?q=%22%3E");
+    const auto none = school.browser.get("/lessons?q=%22%3E");
     CHECK((none.contains("No lessons found") && none.contains("value=\"&quot;&gt;\"")));
-    c.add_member("dora@example.net", "444444444");
-    CHECK(c.signed_in_browser("dora@example.net", "444444444")
+    school.add_member("dora@example.net", "444444444");
+    CHECK(school.signed_in_browser("dora@example.net", "444444444")
             .get("/lessons?q=loop")
             .contains("No lessons found"));
 }
 
 TEST_CASE("only an unlocked lesson shows its description")
 {
-    classroom c;
-    c.sign_in();
+    classroom school;
+    school.sign_in();
     const auto put = [&](const std::string& lesson, const std::string& text) {
-        return c.g.call(
+        return school.gateway.call(
             "PUT", "/v1/courses/5/lessons/" + lesson + "/description", R"({"description": ")" + text + "\"}");
     };
     for (const auto* lesson : {"501", "504"})
         REQUIRE(put(lesson, "[Slides](https://example.org/s) <u> [x](javascript:y)").status == 200);
     CHECK(put("999", "Slides").at("/field") == "lesson_id");
     CHECK(put("501", std::string(2001, 'x')).at("/field") == "description");
-    const auto page = c.b.get("/lessons/501");
+    const auto page = school.browser.get("/lessons/501");
     CHECK((page.contains("<a href=\"https://example.org/s\"") && page.contains("Slides</a> &lt;u&gt;")));
     CHECK_FALSE(page.contains("href=\"javascript"));
-    CHECK(c.b.get("/v1/me/lessons/501").contains("[Slides]"));
+    CHECK(school.browser.get("/v1/me/lessons/501").contains("[Slides]"));
     for (const auto* path : {"/lessons/504", "/v1/me/lessons/504"}) {
-        const auto locked = c.b.get(path);
+        const auto locked = school.browser.get(path);
         CHECK((locked.status == 200 && !locked.contains("Slides")));
     }
     REQUIRE(put("501", "").status == 200);
-    CHECK_FALSE(c.b.get("/lessons/501").contains("lesson-description"));
+    CHECK_FALSE(school.browser.get("/lessons/501").contains("lesson-description"));
 }

@@ -11,16 +11,17 @@ namespace {
 // Anna's course, and Clara, who is its author.
 struct author_fixture : classroom
 {
-    browser clara{g};
+    test_browser clara{gateway};
     std::string claras_id;
 
     author_fixture()
     {
-        const auto made = g.call("POST", "/v1/users",
+        const auto created = gateway.call("POST", "/v1/users",
             R"({"email": "clara@example.net", "boom_code": "333333333", "locale": "en"})");
-        claras_id = made.at("/id");
-        REQUIRE(g.call("PUT", "/v1/users/" + claras_id + "/roles", R"({"role": "author", "course_id": 5})")
-                    .status == 200);
+        claras_id = created.at("/id");
+        REQUIRE(
+            gateway.call("PUT", "/v1/users/" + claras_id + "/roles", R"({"role": "author", "course_id": 5})")
+                .status == 200);
         REQUIRE(clara.sign_in("clara@example.net", "333333333").status == 303);
     }
 
@@ -28,24 +29,25 @@ struct author_fixture : classroom
     void publish_closed(int lesson)
     {
         const auto id = std::to_string(lesson);
-        const auto e = g.last_event("grant_revoke_requested");
-        const auto text = e.at("/data/message_to_student");
-        g.sql("insert into fixture.v_requests values ('" + e.at("/data/request_id") + "', 'revoke', '" +
-              anna + "', 5, " + id + ", 'done', '', now(), now(), " +
-              (text == "(nothing)" ? "null" : "'" + text + "'") +
-              ");"
-              "insert into fixture.v_lesson_decision values ('" +
-              anna + "', 5, " + id + ", false, 'locked_manually', '', now(), 'user/" + claras_id + "', '" +
-              e.at("/data/reason") +
-              "');"
-              "update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'user/" +
-              claras_id + "', revoke_reason = '" + e.at("/data/reason") + "' where lesson_id = " + id);
+        const auto event = gateway.last_event("grant_revoke_requested");
+        const auto text = event.at("/data/message_to_student");
+        gateway.sql("insert into fixture.v_requests values ('" + event.at("/data/request_id") +
+                    "', 'revoke', '" + anna + "', 5, " + id + ", 'done', '', now(), now(), " +
+                    (text == "(nothing)" ? "null" : "'" + text + "'") +
+                    ");"
+                    "insert into fixture.v_lesson_decision values ('" +
+                    anna + "', 5, " + id + ", false, 'locked_manually', '', now(), 'user/" + claras_id +
+                    "', '" + event.at("/data/reason") +
+                    "');"
+                    "update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'user/" +
+                    claras_id + "', revoke_reason = '" + event.at("/data/reason") +
+                    "' where lesson_id = " + id);
     }
 
-    fields action_form(const std::string& what, const fields& more)
+    fields action_form(const std::string& action, const fields& more)
     {
         fields out{{"csrf", clara.csrf()}, {"once", base::to_string(base::new_uuid())}, {"course", "5"},
-            {"what", what}, {"reason", "cheated, no trust"}};
+            {"what", action}, {"reason", "cheated, no trust"}};
         out.insert(out.end(), more.begin(), more.end());
         return out;
     }
@@ -57,92 +59,98 @@ struct author_fixture : classroom
 
 TEST_CASE("an internal note never appears in the student's pages, API responses or exports")
 {
-    author_fixture c;
-    c.sign_in();
-    const auto key = c.create_api_key(c.anna, {"me"});
+    author_fixture school;
+    school.sign_in();
+    const auto key = school.create_api_key(school.anna, {"me"});
     const auto reported = [&](const std::string& text) {
         std::vector<std::string> out;
         for (const auto* path : {"/dashboard", "/lessons/501?course=5", "/profile/export"})
-            if (c.b.get(path).contains(text))
+            if (school.browser.get(path).contains(text))
                 out.emplace_back(path);
         for (const auto* path : {"/v1/me/dashboard", "/v1/me/lessons/501?course=5", "/v1/me/data"})
-            if (has(c.call_with_key(key, "GET", path).text, text))
+            if (has(school.call_with_key(key, "GET", path).text, text))
                 out.emplace_back(path);
         return out;
     };
-    REQUIRE(c.clara.post(c.student_path("/lessons"), c.action_form("close", {{"lesson-501", "on"}})).status ==
-            303);
-    c.publish_closed(501);
+    REQUIRE(school.clara
+                .post(school.student_path("/lessons"), school.action_form("close", {{"lesson-501", "on"}}))
+                .status == 303);
+    school.publish_closed(501);
     CHECK(reported("cheated") == std::vector<std::string>());
     CHECK(reported("clara@example.net") == std::vector<std::string>());
-    CHECK(c.b.get("/lessons/501?course=5").contains("The video for “Hello” is locked."));
-    CHECK(c.clara.get(c.student_path()).contains("Locked by clara@example.net: cheated, no trust"));
-    const auto why = c.g.call("GET", "/v1/access-explanation?user=" + c.anna + "&course=5&lesson=501");
-    CHECK(why.at("/trail/decision/staff_reason") == "cheated, no trust");
-    CHECK_FALSE(has(why.at("/student"), "cheated"));
+    CHECK(school.browser.get("/lessons/501?course=5").contains("The video for “Hello” is locked."));
+    CHECK(school.clara.get(school.student_path()).contains("Locked by clara@example.net: cheated, no trust"));
+    const auto explanation =
+        school.gateway.call("GET", "/v1/access-explanation?user=" + school.anna + "&course=5&lesson=501");
+    CHECK(explanation.at("/trail/decision/staff_reason") == "cheated, no trust");
+    CHECK_FALSE(has(explanation.at("/student"), "cheated"));
 
     // What was written for the student is.
-    c.g.sql("delete from fixture.v_requests; delete from fixture.v_lesson_decision");
-    REQUIRE(c.clara
-                .post(c.student_path("/lessons"),
-                    c.action_form(
+    school.gateway.sql("delete from fixture.v_requests; delete from fixture.v_lesson_decision");
+    REQUIRE(school.clara
+                .post(school.student_path("/lessons"),
+                    school.action_form(
                         "close", {{"lesson-501", "on"}, {"message_to_student", " Please write to me "}}))
                 .status == 303);
-    c.publish_closed(501);
+    school.publish_closed(501);
     CHECK(reported("cheated") == std::vector<std::string>());
     CHECK(reported("Please write to me").size() == 6);
 }
 
 TEST_CASE("locking all lessons shows a preview, confirms once, is one entry, and can be undone for an hour")
 {
-    author_fixture c;
-    const auto before = c.g.database_snapshot();
-    const auto question = c.clara.post(c.student_path("/lessons"), c.action_form("close", {{"all", "on"}}));
+    author_fixture school;
+    const auto before = school.gateway.database_snapshot();
+    const auto question =
+        school.clara.post(school.student_path("/lessons"), school.action_form("close", {{"all", "on"}}));
     CHECK(question.status == 200);
     CHECK(question.contains("Lock 4 lessons for Anna?"));
     CHECK(question.contains("3 unlocked lessons will be locked immediately."));
     CHECK(question.contains("1 locked lesson will stay locked even after it is passed."));
-    CHECK(c.g.database_snapshot() == before);
+    CHECK(school.gateway.database_snapshot() == before);
 
-    auto sure = c.action_form("close", {{"sure", "on"}});
+    auto confirmed_form = school.action_form("close", {{"confirmed", "on"}});
     for (const auto* lesson : {"501", "502", "503", "504"}) {
         CHECK(question.contains(std::string("name=\"lesson-") + lesson + "\""));
-        sure.emplace_back(std::string("lesson-") + lesson, "on");
+        confirmed_form.emplace_back(std::string("lesson-") + lesson, "on");
     }
-    CHECK(c.clara.post(c.student_path("/lessons"), sure).status == 303);
-    CHECK(c.clara.post(c.student_path("/lessons"), sure).status == 303); // a double click
-    CHECK(c.g.count_events("grant_revoke_requested") == 4);
-    CHECK(c.g.count_rows("accounts.audit_log where action like 'grant.%'") == 1);
-    const auto page = c.clara.get(c.student_path("?done=1"));
+    CHECK(school.clara.post(school.student_path("/lessons"), confirmed_form).status == 303);
+    CHECK(school.clara.post(school.student_path("/lessons"), confirmed_form).status == 303); // a double click
+    CHECK(school.gateway.count_events("grant_revoke_requested") == 4);
+    CHECK(school.gateway.count_rows("accounts.audit_log where action like 'grant.%'") == 1);
+    const auto page = school.clara.get(school.student_path("?done=1"));
     CHECK(page.contains("4 lessons were locked manually for anna@example.org, just now."));
     CHECK(page.contains("Access revoked manually: 4 lessons"));
 
-    const auto batch = c.g.query_value("select batch_id from accounts.requests limit 1");
-    const fields undo{{"csrf", c.clara.csrf()}, {"from", c.student_path()}};
-    CHECK(c.clara.post("/admin/undo/" + batch, undo).header("Location") == c.student_path("?done=undone"));
-    CHECK(c.clara.post("/admin/undo/" + batch, undo).header("Location") ==
-          c.student_path()); // nothing is left to undo
-    CHECK(c.g.count_events("undo_requested") == 4);
-    CHECK(c.g.last_event("undo_requested").at("/data/kind") == "revoke");
-    CHECK_FALSE(c.clara.get(c.student_path()).contains("/admin/undo/"));
+    const auto batch = school.gateway.query_value("select batch_id from accounts.requests limit 1");
+    const fields undo{{"csrf", school.clara.csrf()}, {"from", school.student_path()}};
+    CHECK(school.clara.post("/admin/undo/" + batch, undo).header("Location") ==
+          school.student_path("?done=undone"));
+    CHECK(school.clara.post("/admin/undo/" + batch, undo).header("Location") ==
+          school.student_path()); // nothing is left to undo
+    CHECK(school.gateway.count_events("undo_requested") == 4);
+    CHECK(school.gateway.last_event("undo_requested").at("/data/kind") == "revoke");
+    CHECK_FALSE(school.clara.get(school.student_path()).contains("/admin/undo/"));
 
     // By a program; and too late.
-    const auto key = c.create_api_key(c.claras_id, {"grants"});
+    const auto key = school.create_api_key(school.claras_id, {"grants"});
     const auto params = R"({"course": 5, "action": "open", "all": true, "reason": "a gift"})";
-    const auto made = c.call_with_key(key, "POST", "/v1/users/" + c.anna + "/lessons", params);
-    CHECK(c.call_with_key(key, "POST", made.at("/undo")).at("/lessons") == "4");
-    CHECK(c.call_with_key(key, "POST", made.at("/undo")).error_summary() == "404 not_found id");
-    const auto old = c.call_with_key(key, "POST", "/v1/users/" + c.anna + "/lessons", params);
-    c.g.sql("update accounts.requests set requested_at = now() - interval '61 minutes'");
-    CHECK(c.call_with_key(key, "POST", old.at("/undo")).error_summary() == "404 not_found id");
+    const auto created = school.call_with_key(key, "POST", "/v1/users/" + school.anna + "/lessons", params);
+    CHECK(school.call_with_key(key, "POST", created.at("/undo")).at("/lessons") == "4");
+    CHECK(school.call_with_key(key, "POST", created.at("/undo")).error_summary() == "404 not_found id");
+    const auto old = school.call_with_key(key, "POST", "/v1/users/" + school.anna + "/lessons", params);
+    school.gateway.sql("update accounts.requests set requested_at = now() - interval '61 minutes'");
+    CHECK(school.call_with_key(key, "POST", old.at("/undo")).error_summary() == "404 not_found id");
 }
 
 TEST_CASE("the results of a bulk revocation do not flood the timeline")
 {
-    author_fixture c;
-    REQUIRE(c.clara.post(c.student_path("/lessons"), c.action_form("close", {{"all", "on"}, {"sure", "on"}}))
+    author_fixture school;
+    REQUIRE(school.clara
+                .post(school.student_path("/lessons"),
+                    school.action_form("close", {{"all", "on"}, {"confirmed", "on"}}))
                 .status == 303);
-    c.g.sql(R"(
+    school.gateway.sql(R"(
     insert into accounts.event_log (event_id, event, type, course_id, lesson_id, user_id, recorded_at)
       select gen_random_uuid(), jsonb_build_object('data', jsonb_build_object('request_id', request_id)),
         'grant_revoke_requested', 5, lesson_id, user_id, now() from accounts.requests
@@ -151,7 +159,7 @@ TEST_CASE("the results of a bulk revocation do not flood the timeline")
     insert into accounts.event_log (event_id, event, type, course_id, lesson_id, user_id, recorded_at)
       select gen_random_uuid(), '{}', 'grant_issued', 5, 501, user_id, now() - interval '1 day'
       from accounts.requests limit 1)");
-    const auto timeline = c.g.call("GET", "/v1/users/" + c.anna + "/timeline");
+    const auto timeline = school.gateway.call("GET", "/v1/users/" + school.anna + "/timeline");
     const auto all = timeline.pluck("/timeline", "action");
     CHECK(std::count(all.begin(), all.end(), "grant.revoke") == 1);
     CHECK(std::count(all.begin(), all.end(), "grant_revoked") == 0);
@@ -161,75 +169,79 @@ TEST_CASE("the results of a bulk revocation do not flood the timeline")
 
 TEST_CASE("an author sees unenrolled students who still have access, and revokes it in bulk")
 {
-    author_fixture c;
-    CHECK_FALSE(c.clara.get("/admin/courses/5").contains("left the course"));
-    c.g.sql("update fixture.v_enrollments set left_at = now() - interval '1 hour'");
-    c.g.sql(
+    author_fixture school;
+    CHECK_FALSE(school.clara.get("/admin/courses/5").contains("left the course"));
+    school.gateway.sql("update fixture.v_enrollments set left_at = now() - interval '1 hour'");
+    school.gateway.sql(
         "insert into fixture.v_entitlements (slice, user_id, course_id) select 'billing', id, 5 from accounts.users"
         " where stepik_user_id is not null"); // what was bought stays open
-    CHECK_FALSE(c.clara.get("/admin/courses/5").contains("left the course"));
-    c.g.sql("delete from fixture.v_entitlements");
+    CHECK_FALSE(school.clara.get("/admin/courses/5").contains("left the course"));
+    school.gateway.sql("delete from fixture.v_entitlements");
     const auto sentence = "1 student left the course on Stepik and still has access to its videos.";
-    c.g.sql("update catalog.courses set access_until = now()");
-    CHECK_FALSE(c.clara.get("/admin/students").contains(sentence));
-    c.g.sql("insert into accounts.student_expiries select id, 5, '2090-01-01' from accounts.users");
-    CHECK(c.clara.get("/admin/courses/5").contains(sentence));
-    CHECK(c.clara.get("/admin/students").contains(sentence));
-    CHECK(c.clara.get("/admin").contains(sentence));
-    const auto page = c.clara.get("/admin/courses/5/former-students");
+    school.gateway.sql("update catalog.courses set access_until = now()");
+    CHECK_FALSE(school.clara.get("/admin/students").contains(sentence));
+    school.gateway.sql(
+        "insert into accounts.student_expiries select id, 5, '2090-01-01' from accounts.users");
+    CHECK(school.clara.get("/admin/courses/5").contains(sentence));
+    CHECK(school.clara.get("/admin/students").contains(sentence));
+    CHECK(school.clara.get("/admin").contains(sentence));
+    const auto page = school.clara.get("/admin/courses/5/former-students");
     CHECK(page.contains("This cannot be undone."));
     CHECK(page.contains("Anna"));
     CHECK(page.contains("Lock 2 lessons"));
-    fields form{{"csrf", c.clara.csrf()}, {"once", base::to_string(base::new_uuid())},
+    fields form{{"csrf", school.clara.csrf()}, {"once", base::to_string(base::new_uuid())},
         {"people", page.hidden_field("people")}, {"reason", "refunded"}};
-    CHECK(c.clara.post("/admin/courses/5/former-students", form).status == 303);
-    CHECK(c.clara.post("/admin/courses/5/former-students", form).status == 303);
-    CHECK(c.g.query_value("select string_agg(kind, ' ') from accounts.requests") == "reset reset");
-    const auto after = c.clara.get("/admin/courses/5/former-students?done=closed");
+    CHECK(school.clara.post("/admin/courses/5/former-students", form).status == 303);
+    CHECK(school.clara.post("/admin/courses/5/former-students", form).status == 303);
+    CHECK(school.gateway.query_value("select string_agg(kind, ' ') from accounts.requests") == "reset reset");
+    const auto after = school.clara.get("/admin/courses/5/former-students?done=closed");
     CHECK(after.contains("No unenrolled students have access to the course videos."));
 
-    const auto key = c.create_api_key(c.claras_id, {"read", "grants"});
-    CHECK(c.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people") == "[]");
-    c.g.sql(
+    const auto key = school.create_api_key(school.claras_id, {"read", "grants"});
+    CHECK(school.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people") == "[]");
+    school.gateway.sql(
         "update accounts.requests set requested_at = now() - interval '2 hours'"); // she has come back, and left again
-    CHECK(
-        c.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people/0/lessons") == "[501,502]");
-    CHECK(c.call_with_key(key, "POST", "/v1/courses/5/former-students", R"({"reason": "refunded"})")
+    CHECK(school.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people/0/lessons") ==
+          "[501,502]");
+    CHECK(school.call_with_key(key, "POST", "/v1/courses/5/former-students", R"({"reason": "refunded"})")
               .at("/lessons") == "2");
 }
 
 TEST_CASE("students see how to contact the author")
 {
-    author_fixture c;
-    c.g.sql(
+    author_fixture school;
+    school.gateway.sql(
         "insert into catalog.access_rules (course_id, scope, scope_id, rule) values (5, 'lesson', 504, 'manual')");
-    c.sign_in();
-    CHECK(has(lesson_html(c.dashboard(), 504),
+    school.sign_in();
+    CHECK(has(lesson_html(school.dashboard(), 504),
         "href=\"/help/ask?course=5&amp;lesson=504\">Contact the author</a>"));
     const auto save = [&](const std::string& contact) {
-        return c.clara.post("/admin/courses/5/contact", {{"csrf", c.clara.csrf()}, {"contact", contact}});
+        return school.clara.post(
+            "/admin/courses/5/contact", {{"csrf", school.clara.csrf()}, {"contact", contact}});
     };
     CHECK(save(" https://t.me/clara_teaches/ ").status == 303);
-    CHECK(c.g.call("GET", "/v1/courses/5").at("/contact") == "@clara_teaches");
-    CHECK(has(lesson_html(c.dashboard(), 504),
+    CHECK(school.gateway.call("GET", "/v1/courses/5").at("/contact") == "@clara_teaches");
+    CHECK(has(lesson_html(school.dashboard(), 504),
         "class=\"button plain\" href=\"https://t.me/clara_teaches\">Contact the course author: @clara_teaches"));
-    CHECK(c.b.get("/lessons/504").contains("href=\"https://t.me/clara_teaches\""));
-    CHECK_FALSE(c.dashboard().contains("Next lesson")); // to write is no next step of the course
+    CHECK(school.browser.get("/lessons/504").contains("href=\"https://t.me/clara_teaches\""));
+    CHECK_FALSE(school.dashboard().contains("Next lesson")); // to write is no next step of the course
     const auto wrong = save("javascript:alert(1)");
     CHECK(wrong.status == 422);
     CHECK(wrong.contains("javascript:alert(1)"));
-    CHECK(c.g.call("GET", "/v1/courses/5").at("/contact") == "@clara_teaches");
-    CHECK(c.g.call("PUT", "/v1/courses/5", R"({"contact": "clara@example.net"})").at("/contact") ==
+    CHECK(school.gateway.call("GET", "/v1/courses/5").at("/contact") == "@clara_teaches");
+    CHECK(school.gateway.call("PUT", "/v1/courses/5", R"({"contact": "clara@example.net"})").at("/contact") ==
           "clara@example.net");
-    CHECK(c.g.call("PUT", "/v1/courses/5", R"({"contact": null})").at("/contact") == "null");
+    CHECK(school.gateway.call("PUT", "/v1/courses/5", R"({"contact": null})").at("/contact") == "null");
 }
 
 TEST_CASE("an author cannot discover accounts by Stepik ID")
 {
-    author_fixture c;
-    c.g.add_user("boris@example.org", 77); // in no course of Clara's
-    const auto key = c.create_api_key(c.claras_id, {"read", "grants"});
-    const auto asked = c.call_with_key(key, "POST", "/v1/syncs", R"({"stepik_user_id": 77, "course": 5})");
-    REQUIRE(asked.status == 202);
-    CHECK(c.call_with_key(key, "GET", "/v1/requests/" + asked.at("/request_id")).at("/user_id") == "null");
+    author_fixture school;
+    school.gateway.add_user("boris@example.org", 77); // in no course of Clara's
+    const auto key = school.create_api_key(school.claras_id, {"read", "grants"});
+    const auto response =
+        school.call_with_key(key, "POST", "/v1/syncs", R"({"stepik_user_id": 77, "course": 5})");
+    REQUIRE(response.status == 202);
+    CHECK(school.call_with_key(key, "GET", "/v1/requests/" + response.at("/request_id")).at("/user_id") ==
+          "null");
 }

@@ -8,36 +8,37 @@ namespace {
 
 lesson make_lesson(std::int64_t id, bool is_removed = false)
 {
-    lesson l;
-    l.id = id;
-    l.is_removed = is_removed;
-    return l;
+    lesson out;
+    out.id = id;
+    out.is_removed = is_removed;
+    return out;
 }
 
 media_part make_part(
     std::int64_t lesson_id, int part, std::string media, std::optional<std::string> code = {})
 {
-    media_part m;
-    m.lesson_id = lesson_id;
-    m.part = part;
-    m.boom_media = std::move(media);
-    m.subscription_code = std::move(code);
-    return m;
+    media_part out;
+    out.lesson_id = lesson_id;
+    out.part = part;
+    out.boom_media = std::move(media);
+    out.subscription_code = std::move(code);
+    return out;
 }
 
 media_catalog make_media_catalog()
 {
-    media_catalog w;
-    w.structure = {make_lesson(1), make_lesson(2), make_lesson(3), make_lesson(9, true)};
-    w.existing = {make_part(1, 1, "AAAAAAAA"), make_part(1, 2, "BBBBBBBB"), make_part(2, 1, "CCCCCCCC")};
-    w.default_subscription = "DEFAULT";
-    return w;
+    media_catalog catalog;
+    catalog.structure = {make_lesson(1), make_lesson(2), make_lesson(3), make_lesson(9, true)};
+    catalog.existing = {
+        make_part(1, 1, "AAAAAAAA"), make_part(1, 2, "BBBBBBBB"), make_part(2, 1, "CCCCCCCC")};
+    catalog.default_subscription = "DEFAULT";
+    return catalog;
 }
 
-const request_error& error_of(const media_plan& p, std::size_t row)
+const request_error& error_of(const media_plan& plan, std::size_t row)
 {
-    REQUIRE(p.rows.at(row).outcome == media_outcome::refused);
-    return *p.rows[row].reason;
+    REQUIRE(plan.rows.at(row).outcome == media_outcome::refused);
+    return *plan.rows[row].reason;
 }
 
 } // namespace
@@ -116,21 +117,21 @@ TEST_CASE("one video in two rows, and one part in two rows, are rejected")
 
 TEST_CASE("a single subscription holds many lessons and exposes none")
 {
-    auto w = make_media_catalog();
-    w.kinds["DEFAULT"] = "single";
-    const auto plan = plan_media_changes(w, {make_part(3, 1, "DDDDDDDD")});
+    auto catalog = make_media_catalog();
+    catalog.kinds["DEFAULT"] = "single";
+    const auto plan = plan_media_changes(catalog, {make_part(3, 1, "DDDDDDDD")});
     CHECK_FALSE(plan.first_refused());
-    CHECK(subscriptions_exposed_by(w, plan).empty());
+    CHECK(subscriptions_exposed_by(catalog, plan).empty());
 }
 
 TEST_CASE("a group exposes all its lessons, a single one and a group of one expose none")
 {
-    auto w = make_media_catalog();
-    w.kinds["ONE"] = "single";
-    w.kinds["DEFAULT"] = w.kinds["NOBODY"] = "group";
-    w.existing.push_back(make_part(3, 1, "DDDDDDDD", "ONE"));
-    w.existing.push_back(make_part(3, 2, "EEEEEEEE", "LONE"));
-    const auto uses = subscription_uses(w);
+    auto catalog = make_media_catalog();
+    catalog.kinds["ONE"] = "single";
+    catalog.kinds["DEFAULT"] = catalog.kinds["NOBODY"] = "group";
+    catalog.existing.push_back(make_part(3, 1, "DDDDDDDD", "ONE"));
+    catalog.existing.push_back(make_part(3, 2, "EEEEEEEE", "LONE"));
+    const auto uses = subscription_uses(catalog);
     REQUIRE(uses.size() == 4);
     CHECK(uses[0].code == "DEFAULT");
     CHECK(uses[0].is_default);
@@ -150,11 +151,11 @@ TEST_CASE("a group exposes all its lessons, a single one and a group of one expo
 
 TEST_CASE("a plan that puts more lessons behind one code says so")
 {
-    auto w = make_media_catalog();
-    w.existing = {make_part(1, 1, "AAAAAAAA", "ONE"), make_part(2, 1, "BBBBBBBB", "TWO")};
-    CHECK(subscriptions_exposed_by(w, plan_media_changes(w, w.existing, {}, true)).empty());
+    auto catalog = make_media_catalog();
+    catalog.existing = {make_part(1, 1, "AAAAAAAA", "ONE"), make_part(2, 1, "BBBBBBBB", "TWO")};
+    CHECK(subscriptions_exposed_by(catalog, plan_media_changes(catalog, catalog.existing, {}, true)).empty());
     const auto shared = subscriptions_exposed_by(
-        w, plan_media_changes(w, {make_part(1, 1, "AAAAAAAA"), make_part(2, 1, "BBBBBBBB")}));
+        catalog, plan_media_changes(catalog, {make_part(1, 1, "AAAAAAAA"), make_part(2, 1, "BBBBBBBB")}));
     REQUIRE(shared.size() == 1);
     CHECK(shared[0].code == "DEFAULT");
     CHECK(shared[0].exposed_lesson_count == 2);

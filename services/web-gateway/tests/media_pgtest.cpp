@@ -43,9 +43,9 @@ constexpr const char* lesson_502 = "/v1/courses/5/lessons/502/media";
 
 TEST_CASE("videos are attached, swapped and removed, and each change is published once")
 {
-    running_gateway g;
-    g.add_course();
-    auto reply = g.call("PUT", lesson_501,
+    running_gateway gateway;
+    gateway.add_course();
+    auto reply = gateway.call("PUT", lesson_501,
         parts_body({with_member(with_member(part_body(1, "AAAAAAAA"), "title", R"("Часть 1")"),
                         "subscription_code", R"("SBX1")"),
             part_body(2, "BBBBBBBB")}));
@@ -56,48 +56,48 @@ TEST_CASE("videos are attached, swapped and removed, and each change is publishe
     CHECK(reply.at("/parts/1/subscription_code") == "null");
     REQUIRE(reply.size("/subscriptions") == 1);
     CHECK(reply.at("/subscriptions/0/kind") == "null"); // until Boomstream reports it
-    CHECK(g.last_event("lesson_media_changed").at("/data") == R"({"course_id":5,"lesson_ids":[501]})");
-    CHECK(g.last_audit().at("/action") == "media.change");
-    CHECK(g.last_audit().at("/target") == "course/5/lesson/501");
-    CHECK(g.query_value(R"(
+    CHECK(gateway.last_event("lesson_media_changed").at("/data") == R"({"course_id":5,"lesson_ids":[501]})");
+    CHECK(gateway.last_audit().at("/action") == "media.change");
+    CHECK(gateway.last_audit().at("/target") == "course/5/lesson/501");
+    CHECK(gateway.query_value(R"(
     select string_agg(boom_media || ':' || coalesce(subscription_code, '-') || ':' || title,
         ' ' ORDER BY part)
     from catalog.v_lesson_media)") == "AAAAAAAA:SBX1:Часть 1 BBBBBBBB:-:");
 
     SECTION("the same again leaves no trace")
     {
-        const auto before = g.database_snapshot();
-        reply = g.call("PUT", lesson_501,
+        const auto before = gateway.database_snapshot();
+        reply = gateway.call("PUT", lesson_501,
             parts_body({part_body(2, "BBBBBBBB"),
                 with_member(with_member(part_body(1, "AAAAAAAA"), "title", R"("Часть 1")"),
                     "subscription_code", R"("SBX1")")}));
         CHECK(reply.at("/changed") == "false");
-        CHECK(g.database_snapshot() == before);
+        CHECK(gateway.database_snapshot() == before);
     }
     SECTION("omitted parts are removed")
     {
-        CHECK(g.call("PUT", lesson_501, parts_body({part_body(1, "BBBBBBBB")})).size("/parts") == 1);
-        CHECK(g.count_rows("catalog.lesson_media") == 1);
-        CHECK(g.count_events("lesson_media_changed") == 2);
+        CHECK(gateway.call("PUT", lesson_501, parts_body({part_body(1, "BBBBBBBB")})).size("/parts") == 1);
+        CHECK(gateway.count_rows("catalog.lesson_media") == 1);
+        CHECK(gateway.count_events("lesson_media_changed") == 2);
     }
     SECTION("an empty list takes all away, even from a lesson that vanished")
     {
-        g.sql("delete from fixture.v_structure");
-        CHECK(g.call("PUT", lesson_501, parts_body({})).size("/parts") == 0);
-        CHECK(g.count_rows("catalog.lesson_media") == 0);
-        CHECK(g.last_event("lesson_media_changed").at("/data/lesson_ids") == "[501]");
+        gateway.sql("delete from fixture.v_structure");
+        CHECK(gateway.call("PUT", lesson_501, parts_body({})).size("/parts") == 0);
+        CHECK(gateway.count_rows("catalog.lesson_media") == 0);
+        CHECK(gateway.last_event("lesson_media_changed").at("/data/lesson_ids") == "[501]");
     }
 }
 
 TEST_CASE("an invalid attachment is rejected with its field and position, and changes nothing")
 {
-    running_gateway g;
-    g.add_course();
-    REQUIRE(g.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA")})).status == 200);
-    g.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
-    const auto before = g.database_snapshot();
+    running_gateway gateway;
+    gateway.add_course();
+    REQUIRE(gateway.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA")})).status == 200);
+    gateway.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
+    const auto before = gateway.database_snapshot();
     const auto refusal = [&](const char* path, const std::string& body) {
-        return g.call("PUT", path, body).error_summary();
+        return gateway.call("PUT", path, body).error_summary();
     };
 
     CHECK(refusal("/v1/courses/6/lessons/501/media", parts_body({part_body(1, "CCCCCCCC")})) ==
@@ -126,42 +126,45 @@ TEST_CASE("an invalid attachment is rejected with its field and position, and ch
     CHECK(refusal(lesson_502, parts_body({R"("x")"})) == "400 wrong_type parts[0]");
     CHECK(refusal(lesson_502, R"({"parts": 1})") == "400 wrong_type parts");
     CHECK(refusal(lesson_502, "{}") == "400 missing_field parts");
-    CHECK(g.database_snapshot() == before);
+    CHECK(gateway.database_snapshot() == before);
 
-    const auto where = g.call("PUT", lesson_502, parts_body({part_body(1, "AAAAAAAA")})).at("/message");
-    CHECK(where.find("lesson 501, part 1") != std::string::npos);
+    const auto message =
+        gateway.call("PUT", lesson_502, parts_body({part_body(1, "AAAAAAAA")})).at("/message");
+    CHECK(message.find("lesson 501, part 1") != std::string::npos);
 }
 
 TEST_CASE("videos cannot be attached before the first sync, and the error says why")
 {
-    running_gateway g;
-    g.add_course();
-    g.sql("delete from fixture.v_structure; update fixture.v_course_health set ok = false, problems ="
-          " '{\"Stepik refuses the client secret of this course.\"}'");
-    const auto before = g.database_snapshot();
-    const auto no = g.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA")}));
+    running_gateway gateway;
+    gateway.add_course();
+    gateway.sql("delete from fixture.v_structure; update fixture.v_course_health set ok = false, problems ="
+                " '{\"Stepik refuses the client secret of this course.\"}'");
+    const auto before = gateway.database_snapshot();
+    const auto no = gateway.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA")}));
     CHECK(no.error_summary() == "409 structure_unknown course_id");
     CHECK(no.at("/message").find("refuses the client secret") != std::string::npos);
-    CHECK(g.call("POST", "/v1/courses/5/media", rows_body({row_body(501, 1, "AAAAAAAA")})).error_summary() ==
-          "409 structure_unknown course_id");
-    CHECK(g.call("PUT", "/v1/courses/5/rules", R"({"scope": "lesson", "scope_id": 501, "rule": "always"})")
+    CHECK(gateway.call("POST", "/v1/courses/5/media", rows_body({row_body(501, 1, "AAAAAAAA")}))
               .error_summary() == "409 structure_unknown course_id");
-    CHECK(g.database_snapshot() == before);
+    CHECK(gateway
+              .call("PUT", "/v1/courses/5/rules", R"({"scope": "lesson", "scope_id": 501, "rule": "always"})")
+              .error_summary() == "409 structure_unknown course_id");
+    CHECK(gateway.database_snapshot() == before);
     // The course as a whole needs no structure.
-    CHECK(g.call("PUT", "/v1/courses/5/rules", R"({"scope": "course", "rule": "always"})").status == 200);
+    CHECK(
+        gateway.call("PUT", "/v1/courses/5/rules", R"({"scope": "course", "rule": "always"})").status == 200);
 }
 
 TEST_CASE("many videos are attached at once after a dry run")
 {
-    running_gateway g;
-    g.add_course();
-    REQUIRE(
-        g.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA"), part_body(2, "BBBBBBBB")})).status ==
-        200);
-    const auto before = g.database_snapshot();
+    running_gateway gateway;
+    gateway.add_course();
+    REQUIRE(gateway.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA"), part_body(2, "BBBBBBBB")}))
+                .status == 200);
+    const auto before = gateway.database_snapshot();
     std::vector<std::string> params{row_body(501, 1, "AAAAAAAA"), row_body(501, 2, "CCCCCCCC"),
         row_body(502, 1, "BBBBBBBB"), row_body(999, 1, "EEEEEEEE"), row_body(504, 1, "AAAAAAAA")};
-    const auto dry = g.call("POST", "/v1/courses/5/media", with_member(rows_body(params), "dry_run", "true"));
+    const auto dry =
+        gateway.call("POST", "/v1/courses/5/media", with_member(rows_body(params), "dry_run", "true"));
     CHECK(dry.status == 200);
     CHECK(dry.at("/dry_run") == "true");
     CHECK(dry.at("/unchanged") == "1");
@@ -171,95 +174,99 @@ TEST_CASE("many videos are attached at once after a dry run")
     CHECK(dry.at("/rows/3/error") == "lesson_not_found");
     CHECK(dry.at("/rows/4/field") == "boom_media");
 
-    const auto no = g.call("POST", "/v1/courses/5/media", rows_body(params));
+    const auto no = gateway.call("POST", "/v1/courses/5/media", rows_body(params));
     CHECK(no.error_summary() == "404 lesson_not_found rows[3].lesson_id");
     CHECK(no.at("/refused") == "2");
-    CHECK(g.database_snapshot() == before);
+    CHECK(gateway.database_snapshot() == before);
 
     params.resize(3);
-    const auto yes = g.call("POST", "/v1/courses/5/media", rows_body(params));
+    const auto yes = gateway.call("POST", "/v1/courses/5/media", rows_body(params));
     CHECK(yes.status == 200);
     CHECK(yes.at("/changed_lessons") == "[501,502]");
-    CHECK(g.query_value(
+    CHECK(gateway.query_value(
               "select string_agg(lesson_id || '/' || part || '=' || boom_media, ' ' order by lesson_id, part)"
               " from catalog.v_lesson_media") == "501/1=AAAAAAAA 501/2=CCCCCCCC 502/1=BBBBBBBB");
-    CHECK(g.last_event("lesson_media_changed").at("/data/lesson_ids") == "[501,502]");
-    CHECK(g.count_events("lesson_media_changed") == 2);
+    CHECK(gateway.last_event("lesson_media_changed").at("/data/lesson_ids") == "[501,502]");
+    CHECK(gateway.count_events("lesson_media_changed") == 2);
 
-    CHECK(g.call("POST", "/v1/courses/5/media", rows_body({row_body(501, 1, "bad")})).error_summary() ==
+    CHECK(gateway.call("POST", "/v1/courses/5/media", rows_body({row_body(501, 1, "bad")})).error_summary() ==
           "400 invalid_value rows[0].boom_media");
-    CHECK(g.call("POST", "/v1/courses/5/media", rows_body({part_body(1, "DDDDDDDD")})).error_summary() ==
-          "400 missing_field rows[0].lesson_id");
-    CHECK(g.call("POST", "/v1/courses/6/media", rows_body({})).error_summary() ==
+    CHECK(
+        gateway.call("POST", "/v1/courses/5/media", rows_body({part_body(1, "DDDDDDDD")})).error_summary() ==
+        "400 missing_field rows[0].lesson_id");
+    CHECK(gateway.call("POST", "/v1/courses/6/media", rows_body({})).error_summary() ==
           "404 course_not_found course_id");
-    CHECK(g.call("POST", "/v1/courses/5/media", with_member(rows_body({}), "dry_run", R"("yes")"))
+    CHECK(gateway.call("POST", "/v1/courses/5/media", with_member(rows_body({}), "dry_run", R"("yes")"))
               .error_summary() == "400 wrong_type dry_run");
 }
 
 TEST_CASE("the whole map is read, edited and replaced, unless it changed concurrently")
 {
-    running_gateway g;
-    g.add_course();
-    REQUIRE(
-        g.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA"), part_body(2, "BBBBBBBB")})).status ==
-        200);
-    const auto read = g.call("GET", "/v1/courses/5/media");
+    running_gateway gateway;
+    gateway.add_course();
+    REQUIRE(gateway.call("PUT", lesson_501, parts_body({part_body(1, "AAAAAAAA"), part_body(2, "BBBBBBBB")}))
+                .status == 200);
+    const auto read = gateway.call("GET", "/v1/courses/5/media");
     CHECK(read.size("/rows") == 2);
     const header_list as_read{{"If-Match", read.headers.get("ETag").value_or("")}};
-    CHECK(g.call("PUT", "/v1/courses/5/media", read.text, as_read).at("/changed_lessons") == "[]");
+    CHECK(gateway.call("PUT", "/v1/courses/5/media", read.text, as_read).at("/changed_lessons") == "[]");
     const auto params = rows_body({row_body(501, 1, "AAAAAAAA"), row_body(502, 1, "CCCCCCCC")});
-    const auto before = g.database_snapshot();
+    const auto before = gateway.database_snapshot();
     const auto difference =
-        g.call("PUT", "/v1/courses/5/media", with_member(params, "dry_run", "true"), as_read);
+        gateway.call("PUT", "/v1/courses/5/media", with_member(params, "dry_run", "true"), as_read);
     CHECK(difference.at("/removed") == "1");
     CHECK(difference.at("/added") == "1");
     CHECK(difference.at("/unchanged") == "1");
-    CHECK(g.database_snapshot() == before);
+    CHECK(gateway.database_snapshot() == before);
 
-    REQUIRE(g.call("PUT", lesson_502, parts_body({part_body(1, "DDDDDDDD")})).status ==
+    REQUIRE(gateway.call("PUT", lesson_502, parts_body({part_body(1, "DDDDDDDD")})).status ==
             200); // a concurrent change
-    CHECK(g.call("PUT", "/v1/courses/5/media", params, as_read).error_summary() == "412 outdated If-Match");
-    CHECK(g.call("PUT", "/v1/courses/5/media", params).status == 200);
-    CHECK(g.call("GET", "/v1/courses/5/media").pluck("/rows", "boom_media") ==
+    CHECK(gateway.call("PUT", "/v1/courses/5/media", params, as_read).error_summary() ==
+          "412 outdated If-Match");
+    CHECK(gateway.call("PUT", "/v1/courses/5/media", params).status == 200);
+    CHECK(gateway.call("GET", "/v1/courses/5/media").pluck("/rows", "boom_media") ==
           std::vector<std::string>{"AAAAAAAA", "CCCCCCCC"});
 }
 
 TEST_CASE("a subscription's kind is set, and a single one holds many lessons")
 {
-    running_gateway g;
-    g.add_course();
+    running_gateway gateway;
+    gateway.add_course();
     const auto put = [&](const char* code, const std::string& body) {
-        return g.call("PUT", std::string("/v1/courses/5/subscriptions/") + code, body);
+        return gateway.call("PUT", std::string("/v1/courses/5/subscriptions/") + code, body);
     };
     CHECK(put("NEW", R"({"kind": "single"})").status == 201);
-    REQUIRE(g.call("PUT", lesson_501,
-                 parts_body({with_member(part_body(1, "AAAAAAAA"), "subscription_code", R"("SBX1")")}))
+    REQUIRE(gateway
+                .call("PUT", lesson_501,
+                    parts_body({with_member(part_body(1, "AAAAAAAA"), "subscription_code", R"("SBX1")")}))
                 .status == 200);
-    const auto events = g.count_events("lesson_media_changed");
+    const auto events = gateway.count_events("lesson_media_changed");
     const auto single = put("SBX1", R"({"kind": "single", "reason": "bought one"})");
     CHECK(single.status == 200);
     CHECK(single.at("/lessons") == "[501]");
-    CHECK(g.count_events("lesson_media_changed") == events + 1);
-    CHECK(g.last_audit().at("/action") == "subscription.set");
-    CHECK(g.last_audit().at("/after/kind") == "single");
-    CHECK(g.last_audit().at("/reason") == "bought one");
-    CHECK(g.query_value("select kind from catalog.v_subscriptions where subscription_code = 'SBX1'") ==
+    CHECK(gateway.count_events("lesson_media_changed") == events + 1);
+    CHECK(gateway.last_audit().at("/action") == "subscription.set");
+    CHECK(gateway.last_audit().at("/after/kind") == "single");
+    CHECK(gateway.last_audit().at("/reason") == "bought one");
+    CHECK(gateway.query_value("select kind from catalog.v_subscriptions where subscription_code = 'SBX1'") ==
           "single");
 
-    auto before = g.database_snapshot();
+    auto before = gateway.database_snapshot();
     CHECK(put("SBX1", R"({"kind": "single"})").status == 200); // the same again
     CHECK(put("SBX1", R"({"kind": "double"})").error_summary() == "400 invalid_value kind");
     CHECK(put("SBX1", "{}").error_summary() == "400 missing_field kind");
     CHECK(put("S.X", R"({"kind": "single"})").error_summary() == "400 invalid_value code");
-    CHECK(g.call("PUT", "/v1/courses/6/subscriptions/SBX1", R"({"kind": "single"})").error_summary() ==
+    CHECK(gateway.call("PUT", "/v1/courses/6/subscriptions/SBX1", R"({"kind": "single"})").error_summary() ==
           "404 course_not_found course_id");
-    CHECK(g.database_snapshot() == before);
+    CHECK(gateway.database_snapshot() == before);
 
-    REQUIRE(g.call("PUT", lesson_501,
-                 parts_body({with_member(part_body(1, "AAAAAAAA"), "subscription_code", R"("TWO")")}))
+    REQUIRE(gateway
+                .call("PUT", lesson_501,
+                    parts_body({with_member(part_body(1, "AAAAAAAA"), "subscription_code", R"("TWO")")}))
                 .status == 200);
-    REQUIRE(g.call("PUT", lesson_502,
-                 parts_body({with_member(part_body(1, "BBBBBBBB"), "subscription_code", R"("TWO")")}))
+    REQUIRE(gateway
+                .call("PUT", lesson_502,
+                    parts_body({with_member(part_body(1, "BBBBBBBB"), "subscription_code", R"("TWO")")}))
                 .status == 200);
     CHECK(put("TWO", R"({"kind": "group"})").at("/exposed_lesson_count") == "2");
     CHECK(put("TWO", R"({"kind": "single"})").at("/exposed_lesson_count") == "0");
@@ -267,35 +274,37 @@ TEST_CASE("a subscription's kind is set, and a single one holds many lessons")
 
 TEST_CASE("rules are set, changed and removed for the course, a module and a lesson")
 {
-    running_gateway g;
-    g.add_course();
-    const auto put = [&](const std::string& body) { return g.call("PUT", "/v1/courses/5/rules", body); };
+    running_gateway gateway;
+    gateway.add_course();
+    const auto put = [&](const std::string& body) {
+        return gateway.call("PUT", "/v1/courses/5/rules", body);
+    };
     CHECK(put(R"({"scope": "course", "rule": "on_pass"})").at("") ==
           R"({"rule":"on_pass","scope":"course","scope_id":5})");
-    CHECK(g.last_event("access_rule_changed").at("/data") ==
+    CHECK(gateway.last_event("access_rule_changed").at("/data") ==
           R"({"course_id":5,"scope":"course","scope_id":5})");
     CHECK(put(R"({"scope": "module", "scope_id": 51, "rule": "after_days", "days": 7})").at("/days") == "7");
     CHECK(put(R"({"scope": "lesson", "scope_id": 503, "rule": "manual", "reason": "live only"})").status ==
           200);
-    CHECK(g.last_audit().at("/action") == "rule.set");
-    CHECK(g.last_audit().at("/target") == "course/5/rule/lesson/503");
-    CHECK(g.last_audit().at("/reason") == "live only");
-    CHECK(g.query_value(R"(
+    CHECK(gateway.last_audit().at("/action") == "rule.set");
+    CHECK(gateway.last_audit().at("/target") == "course/5/rule/lesson/503");
+    CHECK(gateway.last_audit().at("/reason") == "live only");
+    CHECK(gateway.query_value(R"(
     select string_agg(scope || ' ' || scope_id || ' ' || rule || ' ' || coalesce(days::text, '-'), ', '
       order by scope) from catalog.v_access_rules)") ==
           "course 5 on_pass -, lesson 503 manual -, module 51 after_days 7");
-    CHECK(g.count_events("access_rule_changed") == 3);
+    CHECK(gateway.count_events("access_rule_changed") == 3);
 
     SECTION("the same again leaves no trace")
     {
-        const auto before = g.database_snapshot();
+        const auto before = gateway.database_snapshot();
         CHECK(put(R"({"scope": "lesson", "scope_id": 503, "rule": "manual"})").status == 200);
-        CHECK(g.database_snapshot() == before);
+        CHECK(gateway.database_snapshot() == before);
     }
     SECTION("a bad rule is rejected with the field name and changes nothing")
     {
-        g.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
-        const auto before = g.database_snapshot();
+        gateway.sql("update fixture.v_structure set is_removed = true where lesson_id = 504");
+        const auto before = gateway.database_snapshot();
         CHECK(put(R"({"scope": "course"})").error_summary() == "400 missing_field rule");
         CHECK(put(R"({"rule": "always"})").error_summary() == "400 missing_field scope");
         CHECK(put(R"({"scope": "step", "rule": "always"})").error_summary() == "400 invalid_value scope");
@@ -314,36 +323,36 @@ TEST_CASE("rules are set, changed and removed for the course, a module and a les
               "400 invalid_value days");
         CHECK(put(R"({"scope": "course", "rule": "always", "days": 1})").error_summary() ==
               "400 invalid_value days");
-        CHECK(g.call("PUT", "/v1/courses/6/rules", R"({"scope": "course", "rule": "always"})")
+        CHECK(gateway.call("PUT", "/v1/courses/6/rules", R"({"scope": "course", "rule": "always"})")
                   .error_summary() == "404 course_not_found course_id");
-        CHECK(g.call("DELETE", "/v1/courses/5/rules?scope=lesson&scope_id=501").error_summary() ==
+        CHECK(gateway.call("DELETE", "/v1/courses/5/rules?scope=lesson&scope_id=501").error_summary() ==
               "404 rule_not_found scope_id");
-        CHECK(g.call("DELETE", "/v1/courses/5/rules").error_summary() == "400 missing_field scope");
-        CHECK(g.call("DELETE", "/v1/courses/5/rules?scope=lesson").error_summary() ==
+        CHECK(gateway.call("DELETE", "/v1/courses/5/rules").error_summary() == "400 missing_field scope");
+        CHECK(gateway.call("DELETE", "/v1/courses/5/rules?scope=lesson").error_summary() ==
               "400 missing_field scope_id");
-        CHECK(g.call("DELETE", "/v1/courses/5/rules?scope=lesson&scope_id=x").error_summary() ==
+        CHECK(gateway.call("DELETE", "/v1/courses/5/rules?scope=lesson&scope_id=x").error_summary() ==
               "400 invalid_value scope_id");
-        CHECK(g.database_snapshot() == before);
+        CHECK(gateway.database_snapshot() == before);
     }
     SECTION("a rule is removed")
     {
-        CHECK(g.call("DELETE", "/v1/courses/5/rules?scope=lesson&scope_id=503").status == 204);
-        CHECK(g.call("DELETE", "/v1/courses/5/rules", R"({"scope": "course"})").status ==
+        CHECK(gateway.call("DELETE", "/v1/courses/5/rules?scope=lesson&scope_id=503").status == 204);
+        CHECK(gateway.call("DELETE", "/v1/courses/5/rules", R"({"scope": "course"})").status ==
               204); // in the body, too
-        CHECK(g.query_value("select string_agg(scope, ' ') from catalog.v_access_rules") == "module");
-        CHECK(g.count_events("access_rule_changed") == 5);
-        CHECK(g.last_audit().at("/action") == "rule.remove");
-        CHECK(g.last_audit().at("/before/rule") == "on_pass");
+        CHECK(gateway.query_value("select string_agg(scope, ' ') from catalog.v_access_rules") == "module");
+        CHECK(gateway.count_events("access_rule_changed") == 5);
+        CHECK(gateway.last_audit().at("/action") == "rule.remove");
+        CHECK(gateway.last_audit().at("/before/rule") == "on_pass");
     }
 }
 
 TEST_CASE("when two authors attach one video concurrently, one gets an error with its location")
 {
-    running_gateway g;
-    g.add_course();
+    running_gateway gateway;
+    gateway.add_course();
     std::vector<int> statuses;
     const std::vector<std::string> both{std::string("PUT ") + lesson_501, std::string("PUT ") + lesson_502};
-    for (const auto& r : g.call_concurrently(both, parts_body({part_body(1, "AAAAAAAA")})))
+    for (const auto& r : gateway.call_concurrently(both, parts_body({part_body(1, "AAAAAAAA")})))
         statuses.push_back(r.status);
     std::sort(statuses.begin(), statuses.end());
     CHECK(statuses == std::vector<int>{200, 409});

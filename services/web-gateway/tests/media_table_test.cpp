@@ -38,12 +38,12 @@ const media_catalog& sample_catalog()
 std::vector<std::string> parse_rows(const std::string& text)
 {
     std::vector<std::string> out;
-    const auto t = read_media_table(text, sample_catalog());
-    for (std::size_t i = 0; i < t.rows.size(); ++i) {
-        const auto& m = t.rows[i];
-        out.push_back(t.errors[i].empty()
+    const auto table = read_media_table(text, sample_catalog());
+    for (std::size_t i = 0; i < table.rows.size(); ++i) {
+        const auto& m = table.rows[i];
+        out.push_back(table.errors[i].empty()
                           ? std::to_string(m.lesson_id) + "." + std::to_string(m.part) + " " + m.boom_media
-                          : std::to_string(t.lines[i]) + ": " + t.errors[i].in_english());
+                          : std::to_string(table.lines[i]) + ": " + table.errors[i].in_english());
     }
     return out;
 }
@@ -76,9 +76,9 @@ TEST_CASE("lessons are matched by the names that authors use")
             {"507.1 HOP3CJoH", "506.1 HOP3CJoI"}},
         {";HOP3CJoH\nC#;HOP3CJoI", {"1: This row has a video but no lesson.", "507.1 HOP3CJoI"}},
     };
-    for (const auto& [text, wanted] : known) {
+    for (const auto& [text, expected] : known) {
         INFO(text);
-        CHECK(parse_rows(text) == wanted);
+        CHECK(parse_rows(text) == expected);
     }
 }
 
@@ -104,14 +104,14 @@ TEST_CASE("columns are known by their headings or by what is in them")
         {"Python 2025/26: видео\nУрок;Видео;Длительность\nМодуль 1\nC#;AAAAAAA1;5:54", {"507.1 AAAAAAA1"}},
         {"Lesson;Video;Duration\nC#;AAAAAAA1;5:54", {"507.1 AAAAAAA1"}},
     };
-    for (const auto& [text, wanted] : known) {
+    for (const auto& [text, expected] : known) {
         INFO(text);
-        CHECK(parse_rows(text) == wanted);
+        CHECK(parse_rows(text) == expected);
     }
-    const auto t = read_media_table("501\t1\tAAAAAAAA\tS-1\tOne, two; three\n502\t1", sample_catalog());
-    CHECK(t.rows.at(0).title == "One, two; three");
-    CHECK(t.rows[0].subscription_code == "S-1");
-    CHECK(read_media_table(write_media_table(t.rows), sample_catalog()).rows == t.rows);
+    const auto table = read_media_table("501\t1\tAAAAAAAA\tS-1\tOne, two; three\n502\t1", sample_catalog());
+    CHECK(table.rows.at(0).title == "One, two; three");
+    CHECK(table.rows[0].subscription_code == "S-1");
+    CHECK(read_media_table(write_media_table(table.rows), sample_catalog()).rows == table.rows);
     const auto unnamed = read_media_table("lesson\tpart\tcode\n501\t1\tAAAAAAAA\tS-1\tOne", sample_catalog());
     CHECK(unnamed.rows.at(0).subscription_code == "S-1");
     CHECK(unnamed.rows[0].title == "One");
@@ -121,21 +121,21 @@ TEST_CASE("a missing column changes nothing, and an unrecognized one is reported
 {
     auto media = sample_catalog();
     for (const std::int64_t id : {506, 507}) {
-        auto& m = media.existing.emplace_back();
-        m.lesson_id = id;
-        m.boom_media = "VIDEO" + std::to_string(id);
-        m.subscription_code = "S" + std::to_string(id);
-        m.title = "Old";
+        auto& part = media.existing.emplace_back();
+        part.lesson_id = id;
+        part.boom_media = "VIDEO" + std::to_string(id);
+        part.subscription_code = "S" + std::to_string(id);
+        part.title = "Old";
     }
     CHECK(read_media_table("Урок;Видео\nC++;VIDEO506\nC#;VIDEO507", media).rows == media.existing);
     CHECK(read_media_table("C++;VIDEO506\nC#;VIDEO507", media).rows == media.existing);
     CHECK(read_media_table("C++;NEWVIDE0", media).rows.at(0).subscription_code == "S506");
     CHECK(
         read_media_table("C++;VIDEO507", media).rows.at(0).subscription_code == "S507"); // it is the video's
-    const auto t = read_media_table("Урок;Видео;Подписка;Длительность\nC++;VIDEO506;;5:54", media);
-    CHECK_FALSE(t.rows.at(0).subscription_code);
-    CHECK(t.rows[0].title == "Old");
-    CHECK(t.unused == std::vector<std::string>{"Длительность"});
+    const auto table = read_media_table("Урок;Видео;Подписка;Длительность\nC++;VIDEO506;;5:54", media);
+    CHECK_FALSE(table.rows.at(0).subscription_code);
+    CHECK(table.rows[0].title == "Old");
+    CHECK(table.unused == std::vector<std::string>{"Длительность"});
 }
 
 TEST_CASE("a table without a video is rejected, whatever else is in it")

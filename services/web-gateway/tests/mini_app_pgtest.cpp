@@ -30,15 +30,16 @@ struct launch
 };
 
 // As Telegram makes it; each call another one.
-std::string make_init_data(const launch& l = {})
+std::string make_init_data(const launch& options = {})
 {
     static int launches = 0;
-    const auto at = std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch()) - l.age;
+    const auto at =
+        std::chrono::duration_cast<std::chrono::seconds>(base::now().time_since_epoch()) - options.age;
     std::vector<std::pair<std::string, std::string>> all{{"auth_date", std::to_string(at.count())},
         {"query_id", "AAH" + std::to_string(++launches)}, {"signature", "c2lnbmF0dXJl"}};
-    if (!l.start.empty())
-        all.emplace_back("start_param", l.start);
-    all.emplace_back("user", l.user);
+    if (!options.start.empty())
+        all.emplace_back("start_param", options.start);
+    all.emplace_back("user", options.user);
     std::sort(all.begin(), all.end());
     std::string lines;
     std::string out;
@@ -46,7 +47,8 @@ std::string make_init_data(const launch& l = {})
         lines += (lines.empty() ? "" : "\n") + name + "=" + value;
         out += name + "=" + base::percent_encode(value) + "&";
     }
-    return out + "hash=" + base::to_hex(base::hmac_sha256(base::hmac_sha256("WebAppData", l.bot), lines));
+    return out +
+           "hash=" + base::to_hex(base::hmac_sha256(base::hmac_sha256("WebAppData", options.bot), lines));
 }
 
 // The classroom with a Mini App; Anna's Telegram is linked.
@@ -54,16 +56,17 @@ class app_classroom : public classroom
 {
 public:
     provider_settings settings = settings_with_two_bots();
-    http::client web{g.executor(), http::client_settings{}};
+    http::client web{gateway.executor(), http::client_settings{}};
     identity_providers providers{web, settings};
-    second_gateway site{g, gateway_stubs{&providers, settings}};
-    browser telegram{g, site.port()};
+    second_gateway site{gateway, gateway_stubs{&providers, settings}};
+    test_browser telegram{gateway, site.port()};
 
     app_classroom()
     {
         site.wiring().urls.telegram_bot = "coursegate_bot";
-        g.sql("update accounts.users set telegram_id = 424242, telegram_verified_at = now() where id = '" +
-              anna + "'");
+        gateway.sql(
+            "update accounts.users set telegram_id = 424242, telegram_verified_at = now() where id = '" +
+            anna + "'");
     }
 
     page_response post_init_data(const std::string& data)
@@ -80,7 +83,7 @@ public:
     // Of the session that a launch begins.
     std::string token_of(const std::string& data) const
     {
-        return base::to_hex(g.keys().hmac("mini_app_session", data.substr(data.rfind('=') + 1)));
+        return base::to_hex(gateway.keys().hmac("mini_app_session", data.substr(data.rfind('=') + 1)));
     }
     static std::string extract_token(const page_response& page)
     {
@@ -110,27 +113,27 @@ private:
     }
 };
 
-int count_sessions(app_classroom& c)
+int count_sessions(app_classroom& school)
 {
-    return c.g.count_rows("accounts.sessions where signed_in_by = 'mini_app'");
+    return school.gateway.count_rows("accounts.sessions where signed_in_by = 'mini_app'");
 }
 
 } // namespace
 
 TEST_CASE("without a bot's token there is no Mini App", "[with-all]")
 {
-    running_gateway g;
-    browser b(g);
+    running_gateway gateway;
+    test_browser browser(gateway);
     int tried = 0;
-    for (const auto& r : routes(g.wiring())) {
-        if (!r.pattern.starts_with("/app"))
+    for (const auto& route : routes(gateway.wiring())) {
+        if (!route.pattern.starts_with("/app"))
             continue;
-        auto path = r.pattern;
+        auto path = route.pattern;
         for (auto at = path.find('{'); at != path.npos; at = path.find('{'))
             path.replace(at, path.find('}') - at + 1, "5");
-        INFO(r.method << " " << path);
+        INFO(route.method << " " << path);
         const auto response =
-            r.method == "GET" ? b.get(path) : b.post(path, {{"init_data", make_init_data()}});
+            route.method == "GET" ? browser.get(path) : browser.post(path, {{"init_data", make_init_data()}});
         CHECK(response.status == 404);
         ++tried;
     }
@@ -140,11 +143,11 @@ TEST_CASE("without a bot's token there is no Mini App", "[with-all]")
 TEST_CASE("the shell can be framed by Telegram, runs no third-party script, and shows instructions outside "
           "Telegram")
 {
-    app_classroom c;
+    app_classroom school;
     for (const auto* path :
         {"/app", "/app/lessons/501", "/app/watch/501/1", "/app/free/5/501", "/app/profile"})
     {
-        const auto page = c.telegram.get(path);
+        const auto page = school.telegram.get(path);
         CHECK(page.status == 200);
         CHECK(page.header("Content-Security-Policy") ==
               "default-src 'self'; object-src 'none'; base-uri 'none'; "
@@ -158,14 +161,14 @@ TEST_CASE("the shell can be framed by Telegram, runs no third-party script, and 
     }
     // All others stay out of every frame.
     for (const auto* path : {"/", "/login"})
-        CHECK(has(c.telegram.get(path).header("Content-Security-Policy"), "frame-ancestors 'none'"));
+        CHECK(has(school.telegram.get(path).header("Content-Security-Policy"), "frame-ancestors 'none'"));
 }
 
 TEST_CASE("initData signs in, works again during its session, and never afterwards")
 {
-    app_classroom c;
+    app_classroom school;
     const auto data = make_init_data({.start = "lesson_501"});
-    const auto began = c.post_init_data(data);
+    const auto began = school.post_init_data(data);
     REQUIRE(began.status == 200);
     CHECK(began.header("Cache-Control") == "no-store");
     CHECK(began.cookies().empty());
@@ -174,69 +177,72 @@ TEST_CASE("initData signs in, works again during its session, and never afterwar
     CHECK(response.at("/language") == "en"); // the account's, not Telegram's
     CHECK(response.at("/start") == "/lessons/501");
     const auto token = response.at("/token");
-    CHECK(c.get(token, "/app/parts/dashboard").contains("data-lesson=\"5-501\""));
-    CHECK(c.g.last_audit().at("/action") == "session.start");
-    CHECK(c.g.last_audit().at("/after/signed_in_by") == "mini_app");
-    CHECK(c.g.database_snapshot().find(token) == std::string::npos);
-    CHECK(c.g.query_value(
+    CHECK(school.get(token, "/app/parts/dashboard").contains("data-lesson=\"5-501\""));
+    CHECK(school.gateway.last_audit().at("/action") == "session.start");
+    CHECK(school.gateway.last_audit().at("/after/signed_in_by") == "mini_app");
+    CHECK(school.gateway.database_snapshot().find(token) == std::string::npos);
+    CHECK(school.gateway.query_value(
               "select round(extract(epoch from expires_at - now()) / 3600) from accounts.sessions") == "12");
 
     // Loaded again, or the response was lost: the same session goes on.
-    const auto before = c.g.database_snapshot();
-    CHECK(c.token_for(data) == token);
-    CHECK(c.g.database_snapshot() == before);
+    const auto before = school.gateway.database_snapshot();
+    CHECK(school.token_for(data) == token);
+    CHECK(school.gateway.database_snapshot() == before);
     // Another launch is another session.
-    const auto second = c.token_for(make_init_data());
+    const auto second = school.token_for(make_init_data());
     CHECK(second != token);
-    CHECK(count_sessions(c) == 2);
+    CHECK(count_sessions(school) == 2);
 
     // Some clients hand out the same launch for a day: on that device it goes on while its session lives.
     const auto old = make_init_data({.age = std::chrono::minutes(61)});
-    CHECK(c.post_init_data(old).status == 403);
-    c.g.sql("update accounts.sessions set token_hash = decode('" +
-            base::to_hex(base::sha256(c.token_of(old))) + "', 'hex') where token_hash = decode('" +
-            base::to_hex(base::sha256(second)) + "', 'hex')");
-    CHECK(c.token_for(old) == c.token_of(old));
-    CHECK(c.telegram.post("/app/session", {{"init_data", old}}, {{"User-Agent", "somebody else's"}}).status ==
-          403);
-    const auto kept = c.token_of(old);
+    CHECK(school.post_init_data(old).status == 403);
+    school.gateway.sql("update accounts.sessions set token_hash = decode('" +
+                       base::to_hex(base::sha256(school.token_of(old))) +
+                       "', 'hex') where token_hash = decode('" + base::to_hex(base::sha256(second)) +
+                       "', 'hex')");
+    CHECK(school.token_for(old) == school.token_of(old));
+    CHECK(school.telegram.post("/app/session", {{"init_data", old}}, {{"User-Agent", "somebody else's"}})
+              .status == 403);
+    const auto kept = school.token_of(old);
 
     // After sign-out, that launch's initData is invalid; the other session continues.
-    const auto out = c.post(token, "/app/session/end");
+    const auto out = school.post(token, "/app/session/end");
     CHECK(out.status == 200);
     CHECK(out.contains("You are signed out"));
-    CHECK(c.get(token, "/app/parts/dashboard").status == 401);
-    const auto replayed = c.post_init_data(data);
+    CHECK(school.get(token, "/app/parts/dashboard").status == 401);
+    const auto replayed = school.post_init_data(data);
     CHECK(replayed.status == 403);
     CHECK_FALSE(replayed.contains("\"token\""));
-    CHECK(c.get(token, "/app/parts/dashboard").status == 401);
-    CHECK(count_sessions(c) == 1);
-    CHECK(c.get(kept, "/app/parts/dashboard").status == 200);
+    CHECK(school.get(token, "/app/parts/dashboard").status == 401);
+    CHECK(count_sessions(school) == 1);
+    CHECK(school.get(kept, "/app/parts/dashboard").status == 200);
 
     // It is forgotten only when it is too old anyway.
-    c.g.run([&]() -> async::task<void> { co_await purge_expired_rows(c.g.db()); });
-    CHECK(c.post_init_data(data).status == 403);
-    CHECK(c.g.count_rows("accounts.mini_app_sign_ins where purge_at > now() + interval '61 minutes'") == 2);
-    c.g.sql("update accounts.mini_app_sign_ins set purge_at = now() - interval '1 s'");
-    c.g.run([&]() -> async::task<void> { co_await purge_expired_rows(c.g.db()); });
-    CHECK(c.g.count_rows("accounts.mini_app_sign_ins") == 0);
+    school.gateway.run([&]() -> async::task<void> { co_await purge_expired_rows(school.gateway.db()); });
+    CHECK(school.post_init_data(data).status == 403);
+    CHECK(school.gateway.count_rows(
+              "accounts.mini_app_sign_ins where purge_at > now() + interval '61 minutes'") == 2);
+    school.gateway.sql("update accounts.mini_app_sign_ins set purge_at = now() - interval '1 s'");
+    school.gateway.run([&]() -> async::task<void> { co_await purge_expired_rows(school.gateway.db()); });
+    CHECK(school.gateway.count_rows("accounts.mini_app_sign_ins") == 0);
 }
 
 TEST_CASE("one launch that comes several times at once begins one session")
 {
-    app_classroom c;
-    const auto statuses = c.telegram.post_concurrently("/app/session", {{"init_data", make_init_data()}}, 6);
+    app_classroom school;
+    const auto statuses =
+        school.telegram.post_concurrently("/app/session", {{"init_data", make_init_data()}}, 6);
     CHECK(statuses == std::vector<int>(6, 200));
-    CHECK(count_sessions(c) == 1);
-    CHECK(c.g.count_rows("accounts.audit_log where action = 'session.start'") == 1);
+    CHECK(count_sessions(school) == 1);
+    CHECK(school.gateway.count_rows("accounts.audit_log where action = 'session.start'") == 1);
 }
 
 TEST_CASE("initData that Telegram has not signed cannot sign in an existing user")
 {
-    app_classroom c;
-    const auto before = c.g.database_snapshot();
+    app_classroom school;
+    const auto before = school.gateway.database_snapshot();
     const auto is_refused = [&](const std::string& data) {
-        const auto page = c.post_init_data(data);
+        const auto page = school.post_init_data(data);
         INFO(page.text);
         CHECK(page.status == 403);
         CHECK(page.contains(
@@ -254,194 +260,202 @@ TEST_CASE("initData that Telegram has not signed cannot sign in an existing user
     for (const auto* user : {"{}", R"({"id":"424242"})", R"({"id":-424242})", R"({"id":4.5})", "[]", "x",
              R"({"id":18446744073709551615})"})
         is_refused(make_init_data({.user = user}));
-    CHECK(c.telegram.post("/app/session", {}).status == 403);
-    CHECK(c.telegram.post("/app/session", {{"init_data", make_init_data()}, {"more", "1"}}).status == 403);
-    CHECK(c.telegram.send("POST", "/app/session", "init_data=x", {{"Content-Type", "text/plain"}}).status ==
-          403);
+    CHECK(school.telegram.post("/app/session", {}).status == 403);
+    CHECK(
+        school.telegram.post("/app/session", {{"init_data", make_init_data()}, {"more", "1"}}).status == 403);
+    CHECK(school.telegram.send("POST", "/app/session", "init_data=x", {{"Content-Type", "text/plain"}})
+              .status == 403);
 
-    CHECK(c.g.database_snapshot() == before);
+    CHECK(school.gateway.database_snapshot() == before);
 
     // The second bot's people come in as well.
-    CHECK(c.post_init_data(make_init_data({.bot = video_bot})).status == 200);
+    CHECK(school.post_init_data(make_init_data({.bot = video_bot})).status == 200);
 }
 
 TEST_CASE("a new user's launch creates one account, and offers to link an existing one")
 {
-    app_classroom c;
+    app_classroom school;
     const auto data = make_init_data({.user = R"({"id":99,"first_name":"Oleh","language_code":"uk"})"});
-    CHECK(c.telegram.post_concurrently("/app/session", {{"init_data", data}}, 4) == std::vector<int>(4, 200));
-    CHECK(c.g.query_value(
+    CHECK(school.telegram.post_concurrently("/app/session", {{"init_data", data}}, 4) ==
+          std::vector<int>(4, 200));
+    CHECK(school.gateway.query_value(
               "select string_agg(first_name || ' ' || locale, ',') from accounts.users where telegram_id = 99"
               " and telegram_verified_at is not null") == "Oleh uk");
-    CHECK(c.post_init_data(data).contains("https://t.me/coursegate_bot?start=link"));
-    CHECK(c.get(c.token_for(data), "/app/parts/dashboard").status == 200);
-    CHECK_FALSE(c.post_init_data(make_init_data()).contains("start=link"));
-    CHECK(c.g.count_rows("accounts.v_new_telegram_links") == 0); // the bot has nothing to say to a sign-up
+    CHECK(school.post_init_data(data).contains("https://t.me/coursegate_bot?start=link"));
+    CHECK(school.get(school.token_for(data), "/app/parts/dashboard").status == 200);
+    CHECK_FALSE(school.post_init_data(make_init_data()).contains("start=link"));
+    CHECK(school.gateway.count_rows("accounts.v_new_telegram_links") ==
+          0); // the bot has nothing to say to a sign-up
 
-    c.g.sql(
+    school.gateway.sql(
         "update accounts.users set telegram_id = null, telegram_verified_at = null where telegram_id = 99");
-    CHECK(c.post_init_data(data).status == 403);
-    CHECK(c.g.count_rows("accounts.users where telegram_id = 99") == 0);
+    CHECK(school.post_init_data(data).status == 403);
+    CHECK(school.gateway.count_rows("accounts.users where telegram_id = 99") == 0);
 }
 
 TEST_CASE("an account created by a launch is replaced by an existing one, unless it has a purchase")
 {
     const bool has_bought = GENERATE(false, true);
-    app_classroom c;
-    c.g.sql("update accounts.users set telegram_id = null, telegram_verified_at = null");
+    app_classroom school;
+    school.gateway.sql("update accounts.users set telegram_id = null, telegram_verified_at = null");
     const auto data = make_init_data();
-    const auto token = c.token_for(data);
+    const auto token = school.token_for(data);
     if (has_bought)
-        c.g.sql(
+        school.gateway.sql(
             "insert into fixture.v_entitlements (slice, user_id, course_id, since, source, cause)"
             " select 'billing', id, 5, now(), 'x', 'bought' from accounts.users where telegram_id = 424242");
-    CHECK(c.post_init_data(data).contains("start=link") == !has_bought);
+    CHECK(school.post_init_data(data).contains("start=link") == !has_bought);
 
-    c.sign_in();
+    school.sign_in();
     const auto page =
-        c.b.get(c.g.call("POST", "/v1/telegram-links/pages", R"({"telegram_id": 424242, "bot": "own_bot"})")
+        school.browser
+            .get(school.gateway
+                    .call("POST", "/v1/telegram-links/pages", R"({"telegram_id": 424242, "bot": "own_bot"})")
                     .at("/path"))
             .text;
-    const auto linked = c.g.call("POST", "/v1/telegram-links",
+    const auto linked = school.gateway.call("POST", "/v1/telegram-links",
         R"({"telegram_id": 424242, "token": ")" + page.substr(page.find("=link_") + 6, 32) + "\"}");
     CHECK(linked.status == (has_bought ? 409 : 200));
     const int moved = has_bought ? 0 : 1;
-    CHECK(c.g.count_rows("accounts.users where merged_into = '" + c.anna + "' and deleted_at is not null") ==
-          moved);
-    CHECK(c.g.count_rows("accounts.users where telegram_id = 424242 and id = '" + c.anna + "'") == moved);
-    CHECK(c.get(token, "/app/parts/dashboard").status == (has_bought ? 200 : 401));
+    CHECK(school.gateway.count_rows("accounts.users where merged_into = '" + school.anna +
+                                    "' and deleted_at is not null") == moved);
+    CHECK(school.gateway.count_rows(
+              "accounts.users where telegram_id = 424242 and id = '" + school.anna + "'") == moved);
+    CHECK(school.get(token, "/app/parts/dashboard").status == (has_bought ? 200 : 401));
     // The page that is still open goes on in the account that has Telegram now.
-    c.token_for(data);
-    CHECK(c.g.count_rows(
-              "accounts.sessions where signed_in_by = 'mini_app' and user_id = '" + c.anna + "'") == moved);
+    school.token_for(data);
+    CHECK(school.gateway.count_rows("accounts.sessions where signed_in_by = 'mini_app' and user_id = '" +
+                                    school.anna + "'") == moved);
 }
 
 TEST_CASE("Mini App sessions and site sessions are not interchangeable")
 {
-    app_classroom c;
-    const auto token = c.token_for(make_init_data());
-    browser site(c.g);
+    app_classroom school;
+    const auto token = school.token_for(make_init_data());
+    test_browser site(school.gateway);
     site.cookies["__Host-session"] = token;
     CHECK(site.get("/dashboard").status == 302); // scripts can read it, so it is no cookie
     CHECK(site.get("/profile").status == 302);
-    c.sign_in();
-    CHECK(c.get(c.b.token(), "/app/parts/dashboard").status == 401);
-    browser with_cookie(c.g, c.site.port());
-    with_cookie.cookies = c.b.cookies;
+    school.sign_in();
+    CHECK(school.get(school.browser.token(), "/app/parts/dashboard").status == 401);
+    test_browser with_cookie(school.gateway, school.site.port());
+    with_cookie.cookies = school.browser.cookies;
     CHECK(with_cookie.get("/app/parts/dashboard").status == 401);
     CHECK(with_cookie.post("/app/session/end", {}).status == 401);
 
     // Starting it in a browser that is signed in on the site ends nothing there.
     CHECK(with_cookie.post("/app/session", {{"init_data", make_init_data()}}).status == 200);
-    CHECK(c.b.get("/dashboard").status == 200);
+    CHECK(school.browser.get("/dashboard").status == 200);
 
     // It shows in the list, and lives as long as it is used.
-    CHECK(c.b.get("/profile").contains("Signed in with Telegram"));
-    c.g.sql(R"(
+    CHECK(school.browser.get("/profile").contains("Signed in with Telegram"));
+    school.gateway.sql(R"(
     update accounts.sessions set last_seen_at = now() - interval '2 hours', expires_at = now() + interval
       '1 hour' where signed_in_by = 'mini_app')");
-    const auto page = c.get(token, "/app/parts/dashboard");
+    const auto page = school.get(token, "/app/parts/dashboard");
     CHECK(page.status == 200);
     CHECK(page.cookies().empty());
-    CHECK(c.g.query_value(
+    CHECK(school.gateway.query_value(
               "select round(extract(epoch from max(expires_at) - now()) / 3600) from accounts.sessions where "
               "signed_in_by = 'mini_app'") == "12");
-    c.g.sql("update accounts.sessions set expires_at = now() where signed_in_by = 'mini_app'");
-    CHECK(c.get(token, "/app/parts/dashboard").status == 401);
-    CHECK(c.get("guessed", "/app/parts/dashboard").status == 401);
+    school.gateway.sql("update accounts.sessions set expires_at = now() where signed_in_by = 'mini_app'");
+    CHECK(school.get(token, "/app/parts/dashboard").status == 401);
+    CHECK(school.get("guessed", "/app/parts/dashboard").status == 401);
 
     // Unlinking Telegram ends what began by it.
-    c.g.sql("insert into accounts.password_hashes (user_id, hash) values ('" + c.anna +
-            "', 'x')"); // a remaining sign-in method
-    const auto other = c.token_for(make_init_data());
-    browser linked(c.g, c.site.port());
-    linked.cookies = c.b.cookies;
-    CHECK(linked.post("/profile/identities/telegram/unlink", {{"csrf", c.b.csrf()}}).status == 303);
-    CHECK(c.get(other, "/app/parts/dashboard").status == 401);
+    school.gateway.sql("insert into accounts.password_hashes (user_id, hash) values ('" + school.anna +
+                       "', 'x')"); // a remaining sign-in method
+    const auto other = school.token_for(make_init_data());
+    test_browser linked(school.gateway, school.site.port());
+    linked.cookies = school.browser.cookies;
+    CHECK(
+        linked.post("/profile/identities/telegram/unlink", {{"csrf", school.browser.csrf()}}).status == 303);
+    CHECK(school.get(other, "/app/parts/dashboard").status == 401);
 }
 
 TEST_CASE("the Mini App shows the student's pages, and its forms do what the site's do")
 {
-    app_classroom c;
-    const auto token = c.token_for(make_init_data());
-    const auto courses = c.get(token, "/app/parts/dashboard");
+    app_classroom school;
+    const auto token = school.token_for(make_init_data());
+    const auto courses = school.get(token, "/app/parts/dashboard");
     CHECK(courses.status == 200);
     CHECK(courses.header("Cache-Control") == "no-store");
     CHECK(lesson_html(courses, 504).find("1 of 2") != std::string::npos);
     CHECK(courses.contains("data-updating=\"true\""));
     CHECK(courses.contains("action=\"/dashboard/check\""));
-    CHECK(c.get(token, "/app/parts/dashboard", {{"If-None-Match", courses.header("ETag")}}).status == 304);
+    CHECK(
+        school.get(token, "/app/parts/dashboard", {{"If-None-Match", courses.header("ETag")}}).status == 304);
 
-    const auto open = c.get(token, "/app/parts/lessons/501?course=5");
+    const auto open = school.get(token, "/app/parts/lessons/501?course=5");
     CHECK(open.contains("action=\"/lessons/501/watch\""));
     CHECK(open.contains("rel=\"next\" href=\"/lessons/502?course=5\""));
     CHECK_FALSE(open.contains("<html")); // a part
-    const auto locked = c.get(token, "/app/parts/lessons/504");
+    const auto locked = school.get(token, "/app/parts/lessons/504");
     CHECK_FALSE(locked.contains("/watch\""));
     CHECK(locked.contains("1 of 2 so far."));
     CHECK(locked.contains("href=\"https://stepik.org/lesson/504/step/4\">Solve on Stepik</a>"));
 
-    CHECK(c.post(token, "/app/dashboard/check", {{"csrf", ""}, {"course", "5"}}).status == 204);
-    CHECK(c.g.count_events("sync_requested") == 1);
-    CHECK(c.g.last_audit().at("/actor") == "user/" + c.anna);
+    CHECK(school.post(token, "/app/dashboard/check", {{"csrf", ""}, {"course", "5"}}).status == 204);
+    CHECK(school.gateway.count_events("sync_requested") == 1);
+    CHECK(school.gateway.last_audit().at("/actor") == "user/" + school.anna);
 
-    CHECK(c.get(token, "/app/parts/profile")
+    CHECK(school.get(token, "/app/parts/profile")
             .contains("<option value=\"en\" lang=\"en\" selected>English</option>"));
     fields quiet{{"csrf", ""}, {"quiet_from", "22:00"}, {"quiet_to", ""}};
-    CHECK(c.post(token, "/app/profile/notifications", quiet).contains("id=\"quiet-wrong\""));
+    CHECK(school.post(token, "/app/profile/notifications", quiet).contains("id=\"quiet-wrong\""));
     quiet.back().second = "07:30";
-    CHECK(c.post(token, "/app/profile/notifications", quiet).header("Location") ==
+    CHECK(school.post(token, "/app/profile/notifications", quiet).header("Location") ==
           "/profile?saved=notifications");
-    CHECK(c.get(token, "/app/parts/profile").contains("value=\"07:30\""));
-    CHECK(c.get(token, "/app/parts/finished/5").contains("Your results will appear here"));
-    CHECK(c.post(token, "/app/profile", {{"language", "uk"}}).status == 204);
-    CHECK(c.g.last_audit().at("/after/locale") == "uk");
-    CHECK(c.get(token, "/app/parts/profile").contains("Мова"));
-    const auto before = c.g.database_snapshot();
-    CHECK(c.post(token, "/app/profile", {{"language", "uk"}}).status == 204);
-    CHECK(c.post(token, "/app/profile", {{"language", "fr"}}).status == 403);
-    CHECK(c.g.database_snapshot() == before);
+    CHECK(school.get(token, "/app/parts/profile").contains("value=\"07:30\""));
+    CHECK(school.get(token, "/app/parts/finished/5").contains("Your results will appear here"));
+    CHECK(school.post(token, "/app/profile", {{"language", "uk"}}).status == 204);
+    CHECK(school.gateway.last_audit().at("/after/locale") == "uk");
+    CHECK(school.get(token, "/app/parts/profile").contains("Мова"));
+    const auto before = school.gateway.database_snapshot();
+    CHECK(school.post(token, "/app/profile", {{"language", "uk"}}).status == 204);
+    CHECK(school.post(token, "/app/profile", {{"language", "fr"}}).status == 403);
+    CHECK(school.gateway.database_snapshot() == before);
 
     // A lesson of two courses asks which one is meant.
-    c.g.add_course(6);
-    c.g.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
-    CHECK(c.get(token, "/app/parts/lessons/501").contains("href=\"/lessons/501?course=6\""));
+    school.gateway.add_course(6);
+    school.gateway.sql("insert into fixture.v_enrollments values (6, 900, now(), null, now(), now(), false)");
+    CHECK(school.get(token, "/app/parts/lessons/501").contains("href=\"/lessons/501?course=6\""));
 }
 
 TEST_CASE("a video is played in the Mini App by a link that works once, without a cookie")
 {
-    app_classroom c;
-    const auto token = c.token_for(make_init_data());
+    app_classroom school;
+    const auto token = school.token_for(make_init_data());
     const fields watching{{"csrf", ""}, {"course", "5"}, {"part", "1"}};
     const auto ask = [&] {
         json_document response;
-        response.text = c.post(token, "/app/lessons/501/watch", watching).text;
+        response.text = school.post(token, "/app/lessons/501/watch", watching).text;
         return response.at("/url");
     };
     const auto frame = ask();
     REQUIRE(frame.starts_with("/app/play/"));
-    CHECK(c.g.last_audit().at("/action") == "video.watch");
-    CHECK(c.g.database_snapshot().find(frame.substr(10)) == std::string::npos);
+    CHECK(school.gateway.last_audit().at("/action") == "video.watch");
+    CHECK(school.gateway.database_snapshot().find(frame.substr(10)) == std::string::npos);
 
     // The site's address is for the site's sessions.
-    CHECK(c.telegram.get("/play/" + frame.substr(10), app_iframe_headers).status == 410);
-    CHECK(c.telegram.get(frame, {{"Sec-Fetch-Dest", "document"}}).status == 403);
-    const auto playback = c.telegram.get(frame, app_iframe_headers);
+    CHECK(school.telegram.get("/play/" + frame.substr(10), app_iframe_headers).status == 410);
+    CHECK(school.telegram.get(frame, {{"Sec-Fetch-Dest", "document"}}).status == 403);
+    const auto playback = school.telegram.get(frame, app_iframe_headers);
     CHECK(playback.status == 302);
     CHECK(playback.header("Location") ==
           "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652&use_fullscreen_mode=0");
     CHECK(playback.header("Cache-Control") == "no-store");
     CHECK(has(playback.header("Content-Security-Policy"), "frame-ancestors 'self' https://web.telegram.org"));
-    const auto again = c.telegram.get(frame, app_iframe_headers);
+    const auto again = school.telegram.get(frame, app_iframe_headers);
     CHECK(again.status == 410);
     CHECK(again.contains("This video link has expired"));
     CHECK_FALSE(again.contains("_top")); // nothing in it leads out of Telegram's frame
     CHECK(has(again.header("Content-Security-Policy"), "frame-ancestors 'self' https://web.telegram.org"));
-    CHECK(c.telegram.get("/app/play/none", app_iframe_headers).status == 410);
+    CHECK(school.telegram.get("/app/play/none", app_iframe_headers).status == 410);
 
     // The app posts its form into the frame, with the token as a field. No other site may do that.
     const auto post_into_frame = [&](const std::string& path, const char* site) {
-        return c.telegram.post(path,
+        return school.telegram.post(path,
             {{"csrf", ""}, {"course", "5"}, {"part", "1"}, {"link", std::string(64, 'a')}, {"token", token}},
             {{"Sec-Fetch-Dest", "iframe"}, {"Sec-Fetch-Site", site}});
     };
@@ -452,97 +466,104 @@ TEST_CASE("a video is played in the Mini App by a link that works once, without 
 
     // A browser that Telegram opens needs a page of ours for its referrer.
     json_document for_window;
-    for_window.text = c.post(token, "/app/lessons/501/watch",
-                           {{"csrf", ""}, {"course", "5"}, {"part", "1"}, {"window", "1"}})
+    for_window.text = school
+                          .post(token, "/app/lessons/501/watch",
+                              {{"csrf", ""}, {"course", "5"}, {"part", "1"}, {"window", "1"}})
                           .text;
-    const auto window = c.telegram.get(for_window.at("/url"), {{"Sec-Fetch-Dest", "document"}});
+    const auto window = school.telegram.get(for_window.at("/url"), {{"Sec-Fetch-Dest", "document"}});
     CHECK(window.status == 200);
     CHECK(window.header("Refresh") == "0; url=https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
 
     // A link of the site's session is none of the Mini App's.
-    c.sign_in();
-    c.b.post("/lessons/501/watch", {{"csrf", c.b.csrf()}, {"course", "5"}, {"part", "1"}});
-    const auto page = c.b.get("/lessons/501");
+    school.sign_in();
+    school.browser.post(
+        "/lessons/501/watch", {{"csrf", school.browser.csrf()}, {"course", "5"}, {"part", "1"}});
+    const auto page = school.browser.get("/lessons/501");
     const auto at = page.text.find("src=\"/play/");
     REQUIRE(at != std::string::npos);
-    CHECK(c.telegram.get("/app" + page.text.substr(at + 5, 70), app_iframe_headers).status == 410);
+    CHECK(school.telegram.get("/app" + page.text.substr(at + 5, 70), app_iframe_headers).status == 410);
 
     // Closed in the minute between, and after signing out.
     const auto late = ask();
-    c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'author',"
-            " revoke_reason = 'refund' where lesson_id = 501");
-    CHECK(c.telegram.get(late, app_iframe_headers).status == 403);
+    school.gateway.sql(
+        "update fixture.v_grants set state = 'revoked', revoked_at = now(), revoked_by = 'author',"
+        " revoke_reason = 'refund' where lesson_id = 501");
+    CHECK(school.telegram.get(late, app_iframe_headers).status == 403);
     CHECK(ask().empty());
-    c.set_grant(501, "confirmed", "now()");
-    c.g.sql("update catalog.courses set access_until = '2026-01-05 12:00+00'");
+    school.set_grant(501, "confirmed", "now()");
+    school.gateway.sql("update catalog.courses set access_until = '2026-01-05 12:00+00'");
     CHECK(ask().empty());
-    const auto over = c.get(token, "/app/parts/lessons/501");
+    const auto over = school.get(token, "/app/parts/lessons/501");
     CHECK(over.contains("2026"));
     CHECK_FALSE(over.contains("/watch\""));
-    c.g.sql("update catalog.courses set access_until = null");
+    school.gateway.sql("update catalog.courses set access_until = null");
     const auto orphaned = ask();
-    c.post(token, "/app/session/end");
-    CHECK(c.telegram.get(orphaned, app_iframe_headers).status == 410);
+    school.post(token, "/app/session/end");
+    CHECK(school.telegram.get(orphaned, app_iframe_headers).status == 410);
 }
 
 TEST_CASE("the Mini App does not expose or change another user's data")
 {
-    app_classroom c;
-    const auto boris = c.g.add_user("boris@example.net");
-    c.g.sql(
+    app_classroom school;
+    const auto boris = school.gateway.add_user("boris@example.net");
+    school.gateway.sql(
         "update accounts.users set telegram_id = 99, telegram_verified_at = now(), locale = 'en' where id = '" +
         boris + "'");
-    const auto token = c.token_for(make_init_data({.user = R"({"id":99})"}));
-    c.token_for(make_init_data());
-    c.g.sql("insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users");
-    const auto before = c.g.database_snapshot();
-    CHECK_FALSE(c.get(token, "/app/parts/dashboard").contains("5-501"));
-    CHECK_FALSE(c.get(token, "/app/parts/profile").contains("anna@example.org"));
+    const auto token = school.token_for(make_init_data({.user = R"({"id":99})"}));
+    school.token_for(make_init_data());
+    school.gateway.sql(
+        "insert into fixture.v_email_lookups select id, 5, now(), 'not_found' from accounts.users");
+    const auto before = school.gateway.database_snapshot();
+    CHECK_FALSE(school.get(token, "/app/parts/dashboard").contains("5-501"));
+    CHECK_FALSE(school.get(token, "/app/parts/profile").contains("anna@example.org"));
     for (const auto* path : {"/app/parts/lessons/501", "/app/parts/lessons/501?course=5",
              "/app/parts/lessons/x", "/app/parts/lessons/501?course=x"})
     {
-        const auto page = c.get(token, path);
+        const auto page = school.get(token, path);
         CHECK(page.status == 404);
         CHECK(page.contains("This lesson is not in any of your courses."));
         CHECK_FALSE(page.contains("<html"));
     }
-    CHECK(c.post(token, "/app/lessons/501/watch", {{"csrf", ""}, {"course", "5"}, {"part", "1"}}).status ==
-          404);
-    CHECK(c.post(token, "/app/dashboard/check", {{"csrf", ""}, {"course", "5"}}).status == 404);
-    CHECK(c.post(token, "/app/lessons/501/watch", {{"csrf", ""}, {"course", "5"}}).status == 403);
+    CHECK(
+        school.post(token, "/app/lessons/501/watch", {{"csrf", ""}, {"course", "5"}, {"part", "1"}}).status ==
+        404);
+    CHECK(school.post(token, "/app/dashboard/check", {{"csrf", ""}, {"course", "5"}}).status == 404);
+    CHECK(school.post(token, "/app/lessons/501/watch", {{"csrf", ""}, {"course", "5"}}).status == 403);
     // Without a session nothing is there at all.
     for (const auto* path : {"/app/parts/dashboard", "/app/parts/lessons/501", "/app/parts/library",
              "/app/parts/profile", "/app/updates"})
-        CHECK(c.telegram.get(path).status == 401);
+        CHECK(school.telegram.get(path).status == 401);
     for (const auto* path :
         {"/app/lessons/501/watch", "/app/dashboard/check", "/app/profile", "/app/session/end"})
-        CHECK(c.telegram.post(path, {{"course", "5"}, {"part", "1"}, {"language", "ru"}}).status == 401);
-    CHECK(c.g.database_snapshot() == before);
+        CHECK(school.telegram.post(path, {{"course", "5"}, {"part", "1"}, {"language", "ru"}}).status == 401);
+    CHECK(school.gateway.database_snapshot() == before);
 
     // An old launch cannot sign in a deleted user.
     const auto data = make_init_data();
-    c.token_for(data);
-    c.sign_in();
-    REQUIRE(c.b.post("/profile/delete", {{"csrf", c.b.csrf()}, {"email", "anna@example.org"}}).status == 200);
-    CHECK(c.post_init_data(data).status == 403);
-    CHECK(c.g.count_rows("accounts.users where telegram_id = 424242") == 0);
-    CHECK(c.g.count_rows("accounts.mini_app_sign_ins where user_id = '" + c.anna + "'") == 0);
+    school.token_for(data);
+    school.sign_in();
+    REQUIRE(school.browser
+                .post("/profile/delete", {{"csrf", school.browser.csrf()}, {"email", "anna@example.org"}})
+                .status == 200);
+    CHECK(school.post_init_data(data).status == 403);
+    CHECK(school.gateway.count_rows("accounts.users where telegram_id = 424242") == 0);
+    CHECK(school.gateway.count_rows("accounts.mini_app_sign_ins where user_id = '" + school.anna + "'") == 0);
 }
 
 TEST_CASE("while the database is down the Mini App says so and loses nothing")
 {
-    app_classroom c;
-    const auto token = c.token_for(make_init_data());
+    app_classroom school;
+    const auto token = school.token_for(make_init_data());
     const auto data = make_init_data();
-    c.g.cut_connections(true);
-    const auto page = c.get(token, "/app/parts/dashboard");
+    school.gateway.cut_connections(true);
+    const auto page = school.get(token, "/app/parts/dashboard");
     CHECK(page.status == 503);
     CHECK(page.header("Retry-After") == "5");
     CHECK(page.contains("Page temporarily unavailable"));
-    CHECK(c.post_init_data(data).status == 503);
-    CHECK(c.telegram.get("/app/play/" + std::string(64, 'a'), app_iframe_headers).status == 503);
-    CHECK(c.telegram.get("/app").status == 200);
-    c.g.allow_connections();
-    CHECK(c.post_init_data(data).status == 200);
-    CHECK(c.get(token, "/app/parts/dashboard").status == 200);
+    CHECK(school.post_init_data(data).status == 503);
+    CHECK(school.telegram.get("/app/play/" + std::string(64, 'a'), app_iframe_headers).status == 503);
+    CHECK(school.telegram.get("/app").status == 200);
+    school.gateway.allow_connections();
+    CHECK(school.post_init_data(data).status == 200);
+    CHECK(school.get(token, "/app/parts/dashboard").status == 200);
 }

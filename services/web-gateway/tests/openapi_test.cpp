@@ -40,23 +40,23 @@ TEST_CASE("openapi.yaml describes exactly the routes of the route table")
 
 TEST_CASE("openapi.yaml lists exactly the error slugs there are")
 {
-    std::set<std::string> ours;
-    ours.insert(site::slug::general.begin(), site::slug::general.end());
-    ours.insert(web_gateway::slug::own.begin(), web_gateway::slug::own.end());
-    CHECK(ours.size() == site::slug::general.size() + web_gateway::slug::own.size());
-    ours.emplace(site::slug::limit_reached);
-    CHECK(testkit::openapi::instance().error_slugs() == ours);
+    std::set<std::string> implemented;
+    implemented.insert(site::slug::general.begin(), site::slug::general.end());
+    implemented.insert(web_gateway::slug::own.begin(), web_gateway::slug::own.end());
+    CHECK(implemented.size() == site::slug::general.size() + web_gateway::slug::own.size());
+    implemented.emplace(site::slug::limit_reached);
+    CHECK(testkit::openapi::instance().error_slugs() == implemented);
 }
 
 TEST_CASE("openapi.yaml lists exactly the stages of an explanation")
 {
-    std::set<std::string> ours;
+    std::set<std::string> implemented;
     for (int s = 0; s <= static_cast<int>(stage::being_decided); ++s)
-        ours.emplace(to_string(static_cast<stage>(s)));
+        implemented.emplace(to_string(static_cast<stage>(s)));
     std::set<std::string> described;
     for (const auto& s : testkit::openapi::instance().root()["components"]["schemas"]["AccessStatus"]["enum"])
         described.insert(s.get<std::string>());
-    CHECK(described == ours);
+    CHECK(described == implemented);
 }
 
 TEST_CASE("every operation of openapi.yaml has an id, a summary and an example of each response")
@@ -99,11 +99,11 @@ TEST_CASE("the served API description has the routes of the enabled modules, and
         };
         CHECK(describes("/v1/courses/{course_id}/team"));
         CHECK(describes("/v1/courses/{course_id}/uploads") == chosen.contains("stage"));
-        for (const auto& s : slices::all())
-            for (const auto& r : slices::find(s.service).routes) {
-                CAPTURE(r.path);
-                if (r.open_to == slices::audience::tools)
-                    CHECK(describes(r.path) == slices::is_enabled(s.service));
+        for (const auto& slice : slices::all())
+            for (const auto& route : slices::find(slice.service).routes) {
+                CAPTURE(route.path);
+                if (route.open_to == slices::audience::tools)
+                    CHECK(describes(route.path) == slices::is_enabled(slice.service));
             }
     }
 }

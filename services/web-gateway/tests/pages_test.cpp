@@ -13,8 +13,8 @@ namespace {
 
 const pages& test_pages()
 {
-    static const pages one;
-    return one;
+    static const pages instance;
+    return instance;
 }
 
 reader reader_in_language(const std::string& language)
@@ -111,8 +111,8 @@ TEST_CASE("nothing in a page is inline, so the strict Content-Security-Policy ho
         if (!name.ends_with(".html"))
             continue;
         INFO(name);
-        for (const auto* what : {"<style", " style=", " onclick=", " onload=", "javascript:"})
-            CHECK_FALSE(has(std::string(content), what));
+        for (const auto* forbidden : {"<style", " style=", " onclick=", " onload=", "javascript:"})
+            CHECK_FALSE(has(std::string(content), forbidden));
         for (auto from = content.find("<script"); from != content.npos;
             from = content.find("<script", from + 1))
             CHECK(content.substr(from, content.find('>', from) - from).find(" src=") != content.npos);
@@ -135,10 +135,10 @@ TEST_CASE("an asset's name changes with its content, and it may be kept forever"
     CHECK(path.starts_with("/assets/"));
     CHECK(path.ends_with(".site.css"));
     const auto name = path.substr(std::string("/assets/").size());
-    const auto got = test_pages().find_asset(name);
-    REQUIRE(got);
-    CHECK(got->headers.get("Content-Type") == "text/css; charset=utf-8");
-    CHECK(got->headers.get("Cache-Control") == "public, max-age=31536000, immutable");
+    const auto asset = test_pages().find_asset(name);
+    REQUIRE(asset);
+    CHECK(asset->headers.get("Content-Type") == "text/css; charset=utf-8");
+    CHECK(asset->headers.get("Cache-Control") == "public, max-age=31536000, immutable");
     CHECK_FALSE(test_pages().find_asset("site.css"));
     CHECK(has(test_pages().render("home", {}, reader_in_language("en")).body, "href=\"" + path + "\""));
 

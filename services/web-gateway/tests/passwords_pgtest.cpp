@@ -22,59 +22,60 @@ struct passwords_fixture : classroom
 {
     explicit passwords_fixture(const std::string& language = "en") : classroom(language)
     {
-        g.set_up_passwords();
+        gateway.set_up_passwords();
     }
 
-    static page_response request_reset(browser& b, const std::string& email)
+    static page_response request_reset(test_browser& browser, const std::string& email)
     {
-        const auto page = b.get("/login/password/email");
-        return b.post("/login/password/email", {{"csrf", page.hidden_field("csrf")}, {"email", email}});
+        const auto page = browser.get("/login/password/email");
+        return browser.post("/login/password/email", {{"csrf", page.hidden_field("csrf")}, {"email", email}});
     }
 
-    std::string reset_link(browser& b, const std::string& email = "anna@example.org")
+    std::string reset_link(test_browser& browser, const std::string& email = "anna@example.org")
     {
-        REQUIRE(request_reset(b, email).status == 200);
-        const auto due = g.take_email();
+        REQUIRE(request_reset(browser, email).status == 200);
+        const auto due = gateway.take_email();
         REQUIRE(due);
         REQUIRE(due->kind == "password_link");
         return "/login/password/set?token=" + due->token;
     }
 
-    static page_response submit_password(browser& b, const std::string& link, const std::string& password)
+    static page_response submit_password(
+        test_browser& browser, const std::string& link, const std::string& password)
     {
-        const auto page = b.get(link);
+        const auto page = browser.get(link);
         INFO(page.text);
         REQUIRE(page.status == 200);
-        return b.post("/login/password/set",
+        return browser.post("/login/password/set",
             {{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")},
                 {"password", password}, {"again", password}});
     }
 
     static page_response sign_in_by_password(
-        browser& b, const std::string& email, const std::string& password)
+        test_browser& browser, const std::string& email, const std::string& password)
     {
-        const auto page = b.get("/login/password?next=%2Fprofile");
-        return b.post(
+        const auto page = browser.get("/login/password?next=%2Fprofile");
+        return browser.post(
             "/login/password", {{"csrf", page.hidden_field("csrf")}, {"next", page.hidden_field("next")},
                                    {"email", email}, {"password", password}});
     }
 
     // What the page says of it.
-    static page_response request_email_change(browser& b, const std::string& email)
+    static page_response request_email_change(test_browser& browser, const std::string& email)
     {
-        return b.post("/profile/email", {{"csrf", b.csrf()}, {"email", email}});
+        return browser.post("/profile/email", {{"csrf", browser.csrf()}, {"email", email}});
     }
 
-    static page_response confirm_email_change(browser& b, const std::string& token)
+    static page_response confirm_email_change(test_browser& browser, const std::string& token)
     {
-        return b.post("/profile/email/confirm", {{"csrf", b.csrf()}, {"token", token}});
+        return browser.post("/profile/email/confirm", {{"csrf", browser.csrf()}, {"token", token}});
     }
 
     void set_up_password(const std::string& password = "correct horse battery")
     {
-        browser b(g);
-        REQUIRE(submit_password(b, reset_link(b), password).status == 303);
-        g.sql("delete from accounts.mail_queue");
+        test_browser browser(gateway);
+        REQUIRE(submit_password(browser, reset_link(browser), password).status == 303);
+        gateway.sql("delete from accounts.mail_queue");
     }
 };
 
@@ -83,73 +84,73 @@ struct passwords_fixture : classroom
 TEST_CASE(
     "without a mail server a password is set on the page, after a fresh sign-in or with the old password")
 {
-    classroom c;
+    classroom school;
     for (const auto* path : {"/login/password/email", "/login/password/set?token=x"})
-        CHECK(c.b.get(path).status == 404);
-    CHECK_FALSE(c.b.get("/login").contains("Email me a link"));
-    CHECK(c.b.post("/login/email", {{"email", "anna@example.org"}}).status == 404);
-    CHECK_FALSE(c.b.get("/login/password").contains("Set or reset password"));
-    c.sign_in();
-    CHECK(c.b.get("/profile/email").status == 404);
-    CHECK_FALSE(c.b.get("/profile").contains("/profile/email"));
-    CHECK(c.b.get("/profile").contains("href=\"/profile/password\""));
+        CHECK(school.browser.get(path).status == 404);
+    CHECK_FALSE(school.browser.get("/login").contains("Email me a link"));
+    CHECK(school.browser.post("/login/email", {{"email", "anna@example.org"}}).status == 404);
+    CHECK_FALSE(school.browser.get("/login/password").contains("Set or reset password"));
+    school.sign_in();
+    CHECK(school.browser.get("/profile/email").status == 404);
+    CHECK_FALSE(school.browser.get("/profile").contains("/profile/email"));
+    CHECK(school.browser.get("/profile").contains("href=\"/profile/password\""));
     const auto set = [&](const std::string& now, const std::string& password) {
-        return c.b.post("/profile/password",
-            {{"csrf", c.b.csrf()}, {"now", now}, {"password", password}, {"again", password}});
+        return school.browser.post("/profile/password",
+            {{"csrf", school.browser.csrf()}, {"now", now}, {"password", password}, {"again", password}});
     };
-    c.g.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
+    school.gateway.sql("update accounts.sessions set created_at = now() - interval '11 minutes'");
     CHECK(set("", "correct horse battery").header("Location") == "/login/reauthenticate");
-    c.g.sql("update accounts.sessions set created_at = now()");
+    school.gateway.sql("update accounts.sessions set created_at = now()");
     CHECK(set("", "short").status == 422);
     CHECK(set("", "correct horse battery").header("Location") == "/profile/password?saved=1");
-    CHECK(c.b.get("/profile/password?saved=1").contains("Your password is set."));
-    CHECK(c.g.count_rows("accounts.mail_queue") == 0);
+    CHECK(school.browser.get("/profile/password?saved=1").contains("Your password is set."));
+    CHECK(school.gateway.count_rows("accounts.mail_queue") == 0);
 
-    browser other(c.g);
+    test_browser other(school.gateway);
     REQUIRE(
         passwords_fixture::sign_in_by_password(other, "anna@example.org", "correct horse battery").status ==
         303);
     CHECK(set("a wrong password", "another long password").contains("Your current password is incorrect."));
-    CHECK(c.g.count_rows("accounts.sign_in_failures") == 1);
+    CHECK(school.gateway.count_rows("accounts.sign_in_failures") == 1);
     CHECK(other.get("/profile").status == 200);
     CHECK(set("correct horse battery", "another long password").status == 303);
     CHECK(other.get("/profile").status == 302); // out everywhere else
-    CHECK(c.b.get("/profile").status == 200);
+    CHECK(school.browser.get("/profile").status == 200);
     CHECK(passwords_fixture::sign_in_by_password(other, "anna@example.org", "another long password").status ==
           303);
 }
 
 TEST_CASE("a password is set by the link in an email, and signs in")
 {
-    passwords_fixture m;
-    m.sign_in(); // somewhere else, by the code
-    browser b(m.g);
-    CHECK(b.get("/login?next=%2Fprofile").contains("href=\"/login/password?next=%2Fprofile\""));
-    const auto link = m.reset_link(b);
-    CHECK(m.g.count_rows("accounts.mail_queue l where l::text like '%" + link.substr(link.size() - 20) +
-                         "%'") == 0); // encrypted
-    CHECK(m.g.count_rows("accounts.password_links") == 1);
-    CHECK(b.get(link).status == 200);
-    CHECK(b.get(link).status == 200); // viewing does not consume it
-    CHECK(b.get(link).header("Referrer-Policy") != "unsafe-url");
+    passwords_fixture school;
+    school.sign_in(); // somewhere else, by the code
+    test_browser browser(school.gateway);
+    CHECK(browser.get("/login?next=%2Fprofile").contains("href=\"/login/password?next=%2Fprofile\""));
+    const auto link = school.reset_link(browser);
+    CHECK(school.gateway.count_rows("accounts.mail_queue l where l::text like '%" +
+                                    link.substr(link.size() - 20) + "%'") == 0); // encrypted
+    CHECK(school.gateway.count_rows("accounts.password_links") == 1);
+    CHECK(browser.get(link).status == 200);
+    CHECK(browser.get(link).status == 200); // viewing does not consume it
+    CHECK(browser.get(link).header("Referrer-Policy") != "unsafe-url");
 
-    const auto users = m.g.query_value("select count(*) from accounts.users");
-    const auto done = passwords_fixture::submit_password(b, link, "correct horse battery");
+    const auto users = school.gateway.query_value("select count(*) from accounts.users");
+    const auto done = passwords_fixture::submit_password(browser, link, "correct horse battery");
     REQUIRE(done.status == 303);
     CHECK(done.header("Location") == "/dashboard");
-    CHECK(b.get("/dashboard").status == 200);
-    CHECK(m.b.get("/dashboard").status == 302); // signed out everywhere else
-    CHECK(m.g.query_value("select count(*) from accounts.users") == users);
-    CHECK(m.g.count_rows(
-              "accounts.audit_log where action = 'password.set' and target = 'user/" + m.anna + "'") == 1);
-    CHECK(m.g.query_value("select hash from accounts.password_hashes")
+    CHECK(browser.get("/dashboard").status == 200);
+    CHECK(school.browser.get("/dashboard").status == 302); // signed out everywhere else
+    CHECK(school.gateway.query_value("select count(*) from accounts.users") == users);
+    CHECK(school.gateway.count_rows("accounts.audit_log where action = 'password.set' and target = 'user/" +
+                                    school.anna + "'") == 1);
+    CHECK(school.gateway.query_value("select hash from accounts.password_hashes")
             .starts_with("$argon2id$v=19$m=32768,t=3,p=1$"));
-    browser late(m.g);
+    test_browser late(school.gateway);
     CHECK(late.get(link).status == 404);
-    CHECK(b.get(link).header("Location") ==
+    CHECK(browser.get(link).header("Location") ==
           "/profile/password"); // a signed-in user sees that a password is set
 
-    browser other(m.g);
+    test_browser other(school.gateway);
     const auto in =
         passwords_fixture::sign_in_by_password(other, "ANNA@example.org", "correct horse battery");
     CHECK(in.status == 303);
@@ -158,11 +159,13 @@ TEST_CASE("a password is set by the link in an email, and signs in")
     CHECK(other.get("/profile/password").contains("Your password is set."));
 
     // A new one ends the sessions of the old one, and the links that would begin others.
-    REQUIRE(m.g.call("POST", "/v1/sign-in-links", R"({"user": "anna@example.org"})").status == 201);
-    REQUIRE(passwords_fixture::submit_password(b, m.reset_link(b), "another long password").status == 303);
+    REQUIRE(
+        school.gateway.call("POST", "/v1/sign-in-links", R"({"user": "anna@example.org"})").status == 201);
+    REQUIRE(passwords_fixture::submit_password(browser, school.reset_link(browser), "another long password")
+                .status == 303);
     CHECK(other.get("/profile").status == 302);
-    CHECK(m.g.count_rows("accounts.sign_in_links") == 0);
-    CHECK(m.g.count_rows("accounts.audit_log where action = 'password.change'") == 1);
+    CHECK(school.gateway.count_rows("accounts.sign_in_links") == 0);
+    CHECK(school.gateway.count_rows("accounts.audit_log where action = 'password.change'") == 1);
     CHECK(passwords_fixture::sign_in_by_password(other, "anna@example.org", "correct horse battery").status ==
           422);
     CHECK(passwords_fixture::sign_in_by_password(other, "anna@example.org", "another long password").status ==
@@ -171,25 +174,26 @@ TEST_CASE("a password is set by the link in an email, and signs in")
 
 TEST_CASE("signing out everywhere ends the links in emails, too")
 {
-    passwords_fixture m;
-    m.sign_in();
-    browser thief(m.g);
-    const auto link = m.reset_link(thief);
-    REQUIRE(m.b.post("/profile/sessions/end-all", {{"csrf", m.b.csrf()}}).status == 303);
+    passwords_fixture school;
+    school.sign_in();
+    test_browser thief(school.gateway);
+    const auto link = school.reset_link(thief);
+    REQUIRE(
+        school.browser.post("/profile/sessions/end-all", {{"csrf", school.browser.csrf()}}).status == 303);
     CHECK(thief.get(link).status == 404);
 }
 
 TEST_CASE("the password page does not reveal which accounts exist")
 {
-    passwords_fixture m;
-    m.set_up_password();
-    const auto made =
-        m.g.call("POST", "/v1/users", R"({"email": "boris@example.org"})"); // without a password
-    REQUIRE(made.status == 201);
+    passwords_fixture school;
+    school.set_up_password();
+    const auto created =
+        school.gateway.call("POST", "/v1/users", R"({"email": "boris@example.org"})"); // without a password
+    REQUIRE(created.status == 201);
     std::vector<std::string> pages;
     for (const auto* email : {"anna@example.org", "boris@example.org", "nobody@example.org", "no address"}) {
-        browser b(m.g);
-        auto page = passwords_fixture::sign_in_by_password(b, email, "a wrong password");
+        test_browser browser(school.gateway);
+        auto page = passwords_fixture::sign_in_by_password(browser, email, "a wrong password");
         CHECK(page.status == 422);
         CHECK(page.contains("Incorrect email or password."));
         for (const auto& part : {std::string(email), page.hidden_field("csrf")})
@@ -197,33 +201,33 @@ TEST_CASE("the password page does not reveal which accounts exist")
                 page.text.erase(at, part.size());
         pages.push_back(page.text);
 
-        browser asks(m.g);
+        test_browser asks(school.gateway);
         auto response = passwords_fixture::request_reset(asks, email);
         CHECK(response.status == 200);
         CHECK(response.contains("If an account with this email address exists, we have sent it a link."));
     }
     for (const auto& page : pages)
         CHECK(page == pages.front());
-    CHECK(m.g.count_rows("accounts.mail_queue") == 2);
+    CHECK(school.gateway.count_rows("accounts.mail_queue") == 2);
 }
 
 TEST_CASE("password guesses are limited, even concurrent ones, and the limit hides a correct guess")
 {
-    passwords_fixture m;
-    m.set_up_password();
-    browser b(m.g);
-    const auto page = b.get("/login/password");
+    passwords_fixture school;
+    school.set_up_password();
+    test_browser browser(school.gateway);
+    const auto page = browser.get("/login/password");
     const fields guess{
         {"csrf", page.hidden_field("csrf")}, {"email", "anna@example.org"}, {"password", "a wrong password"}};
     // More than the hashing queue holds: some are asked to retry.
     int wrong = 0;
     for (int round = 0; round < 3; ++round)
-        for (const auto status : b.post_concurrently("/login/password", guess, 6)) {
+        for (const auto status : browser.post_concurrently("/login/password", guess, 6)) {
             CHECK((status == 422 || status == 429));
             wrong += status == 422;
         }
     CHECK(wrong == max_failures_per_account);
-    browser right(m.g);
+    test_browser right(school.gateway);
     const auto refused =
         passwords_fixture::sign_in_by_password(right, "anna@example.org", "correct horse battery");
     CHECK(refused.status == 429);
@@ -234,47 +238,47 @@ TEST_CASE("password guesses are limited, even concurrent ones, and the limit hid
 
 TEST_CASE("password emails are rate limited, and the page says when to retry")
 {
-    passwords_fixture m;
-    browser b(m.g);
+    passwords_fixture school;
+    test_browser browser(school.gateway);
     for (int i = 0; i < max_failures_per_account; ++i)
-        CHECK(passwords_fixture::request_reset(b, "anna@example.org").status == 200);
-    const auto refused = passwords_fixture::request_reset(b, "anna@example.org");
+        CHECK(passwords_fixture::request_reset(browser, "anna@example.org").status == 200);
+    const auto refused = passwords_fixture::request_reset(browser, "anna@example.org");
     CHECK(refused.status == 429);
     CHECK_FALSE(refused.header("Retry-After").empty());
-    CHECK(m.g.count_rows("accounts.mail_queue") == max_failures_per_account);
-    m.sign_in(); // the limit does not affect sign-in
+    CHECK(school.gateway.count_rows("accounts.mail_queue") == max_failures_per_account);
+    school.sign_in(); // the limit does not affect sign-in
 }
 
 TEST_CASE("the longest password can be set by a link with the longest return path")
 {
-    passwords_fixture m;
-    browser b(m.g);
+    passwords_fixture school;
+    test_browser browser(school.gateway);
     std::string password;
     for (int i = 0; i < 128; ++i) // four bytes each
         password += std::string("\xF0\x9F\x98") + static_cast<char>(0x80 + i * i % 61);
     const auto next = "/shop?" + std::string(994, '=');
     const auto query = "next=" + base::percent_encode(next);
-    const auto page = b.get(m.reset_link(b) + "&" + query);
+    const auto page = browser.get(school.reset_link(browser) + "&" + query);
     CHECK(page.contains("action=\"/login/password/set?" + query + "\""));
     CHECK(page.contains("10 to 128 characters."));
-    const auto response = b.post("/login/password/set?" + query,
+    const auto response = browser.post("/login/password/set?" + query,
         {{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")}, {"password", password},
             {"again", password}});
     CHECK(response.status == 303);
     CHECK(response.header("Location") == next);
-    browser other(m.g);
+    test_browser other(school.gateway);
     CHECK(passwords_fixture::sign_in_by_password(other, "anna@example.org", password).status == 303);
 }
 
 TEST_CASE("an invalid new password shows an error and keeps the link valid")
 {
-    passwords_fixture m;
-    browser b(m.g);
-    const auto link = m.reset_link(b);
-    const auto page = b.get(link);
+    passwords_fixture school;
+    test_browser browser(school.gateway);
+    const auto link = school.reset_link(browser);
+    const auto page = browser.get(link);
     const auto refused = [&](const std::string& password, const std::string& again,
                              const std::string& sentence) {
-        const auto response = b.post("/login/password/set",
+        const auto response = browser.post("/login/password/set",
             {{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")},
                 {"password", password}, {"again", again}});
         CHECK(response.status == 422);
@@ -286,75 +290,78 @@ TEST_CASE("an invalid new password shows an error and keeps the link valid")
     refused(std::string(129, 'x'), std::string(129, 'x'), "Password must be 10 to 128 characters.");
     refused("qwertyuiop123", "qwertyuiop123", "This password is easy to guess");
     refused("anna-example", "anna-example", "This password is easy to guess"); // anna@example.org
-    CHECK(m.g.count_rows("accounts.password_hashes") == 0);
+    CHECK(school.gateway.count_rows("accounts.password_hashes") == 0);
     // Another browser's form is rejected.
-    browser other(m.g);
+    test_browser other(school.gateway);
     CHECK(other
               .post("/login/password/set",
                   {{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")},
                       {"password", "long enough now"}, {"again", "long enough now"}})
               .status == 403);
-    CHECK(passwords_fixture::submit_password(b, link, "пароль из слов").status == 303);
+    CHECK(passwords_fixture::submit_password(browser, link, "пароль из слов").status == 303);
 
-    m.g.sql("delete from accounts.mail_queue"); // the one that tells so
-    const auto old = m.reset_link(b);
-    m.g.sql("update accounts.password_links set expires_at = now()");
-    CHECK(b.get(old).status == 303); // a signed-in user is redirected
+    school.gateway.sql("delete from accounts.mail_queue"); // the one that tells so
+    const auto old = school.reset_link(browser);
+    school.gateway.sql("update accounts.password_links set expires_at = now()");
+    CHECK(browser.get(old).status == 303); // a signed-in user is redirected
     CHECK(other.get(old).status == 404);
 }
 
 TEST_CASE("a link that is used twice at the same moment sets one password")
 {
-    passwords_fixture m;
-    browser b(m.g);
-    const auto page = b.get(m.reset_link(b));
+    passwords_fixture school;
+    test_browser browser(school.gateway);
+    const auto page = browser.get(school.reset_link(browser));
     const fields form{{"csrf", page.hidden_field("csrf")}, {"token", page.hidden_field("token")},
         {"password", "long enough now"}, {"again", "long enough now"}};
-    const auto statuses = b.post_concurrently("/login/password/set", form, 4);
+    const auto statuses = browser.post_concurrently("/login/password/set", form, 4);
     CHECK(statuses == std::vector<int>(4, 303)); // all find the session of the first
-    CHECK(m.g.count_rows("accounts.sessions where signed_in_by = 'password'") == 1);
+    CHECK(school.gateway.count_rows("accounts.sessions where signed_in_by = 'password'") == 1);
 }
 
 TEST_CASE("a password can be removed unless it is the only sign-in method")
 {
-    passwords_fixture m;
-    m.set_up_password();
-    browser b(m.g);
+    passwords_fixture school;
+    school.set_up_password();
+    test_browser browser(school.gateway);
     REQUIRE(
-        passwords_fixture::sign_in_by_password(b, "anna@example.org", "correct horse battery").status == 303);
+        passwords_fixture::sign_in_by_password(browser, "anna@example.org", "correct horse battery").status ==
+        303);
     provider_settings methods;
     methods.disabled_methods = {"email"};
-    m.g.set_up_providers(methods);
-    const auto last = b.post("/profile/password/remove", {{"csrf", b.csrf()}});
+    school.gateway.set_up_providers(methods);
+    const auto last = browser.post("/profile/password/remove", {{"csrf", browser.csrf()}});
     CHECK(last.status == 409);
     CHECK(last.contains("Your password is your only sign-in method."));
-    CHECK(m.g.count_rows("accounts.password_hashes") == 1);
+    CHECK(school.gateway.count_rows("accounts.password_hashes") == 1);
 
-    m.g.sql("update accounts.users set google_sub = 'g-anna' where id = '" + m.anna + "'");
-    CHECK(b.post("/profile/password/remove", {{"csrf", b.csrf()}}).status == 409); // there is no Google here
+    school.gateway.sql("update accounts.users set google_sub = 'g-anna' where id = '" + school.anna + "'");
+    CHECK(browser.post("/profile/password/remove", {{"csrf", browser.csrf()}}).status ==
+          409); // there is no Google here
     if (GENERATE(true, false))
         methods.google.emplace().issuer = "https://accounts.example.org";
     else
         methods.disabled_methods.clear(); // the password's email has verified the address
-    m.g.set_up_providers(methods);
-    CHECK(b.post("/profile/password/remove", {{"csrf", b.csrf()}}).status == 303);
-    CHECK(m.g.count_rows("accounts.password_hashes") == 0);
-    CHECK(m.g.query_value("select changes->-1->>'text' from accounts.security_alerts") == "Password removed");
-    CHECK(b.get("/profile").status == 302); // it was a session by that password
-    browser again(m.g);
+    school.gateway.set_up_providers(methods);
+    CHECK(browser.post("/profile/password/remove", {{"csrf", browser.csrf()}}).status == 303);
+    CHECK(school.gateway.count_rows("accounts.password_hashes") == 0);
+    CHECK(school.gateway.query_value("select changes->-1->>'text' from accounts.security_alerts") ==
+          "Password removed");
+    CHECK(browser.get("/profile").status == 302); // it was a session by that password
+    test_browser again(school.gateway);
     CHECK(passwords_fixture::sign_in_by_password(again, "anna@example.org", "correct horse battery").status ==
           422);
 }
 
 TEST_CASE("from the profile an email goes to the account's own address")
 {
-    passwords_fixture m;
-    m.sign_in();
-    CHECK(m.b.get("/profile").contains("href=\"/profile/password\""));
-    const auto done = m.b.post("/profile/password/email", {{"csrf", m.b.csrf()}});
+    passwords_fixture school;
+    school.sign_in();
+    CHECK(school.browser.get("/profile").contains("href=\"/profile/password\""));
+    const auto done = school.browser.post("/profile/password/email", {{"csrf", school.browser.csrf()}});
     CHECK(done.header("Location") == "/profile/password?sent=1");
-    CHECK(m.b.get("/profile/password?sent=1").contains("We sent an email to anna@example.org."));
-    const auto due = m.g.take_email();
+    CHECK(school.browser.get("/profile/password?sent=1").contains("We sent an email to anna@example.org."));
+    const auto due = school.gateway.take_email();
     REQUIRE(due);
     CHECK(due->email == "anna@example.org");
     CHECK(due->language == "en");
@@ -362,113 +369,118 @@ TEST_CASE("from the profile an email goes to the account's own address")
 
 TEST_CASE("a failed email is retried by one gateway at a time, and eventually dropped")
 {
-    passwords_fixture m;
-    browser b(m.g);
-    passwords_fixture::request_reset(b, "anna@example.org");
-    const auto taken = m.g.take_email();
+    passwords_fixture school;
+    test_browser browser(school.gateway);
+    passwords_fixture::request_reset(browser, "anna@example.org");
+    const auto taken = school.gateway.take_email();
     REQUIRE(taken);
     CHECK(taken->attempt_count == 1);
-    CHECK_FALSE(m.g.take_email()); // it is being sent
+    CHECK_FALSE(school.gateway.take_email()); // it is being sent
     // The gateway that sent it died: two minutes later any gateway may claim it.
-    m.g.sql("update accounts.mail_queue set due_at = now()");
-    m.g.send_email(); // there is no mail server
-    CHECK(m.g.count_rows(
+    school.gateway.sql("update accounts.mail_queue set due_at = now()");
+    school.gateway.send_email(); // there is no mail server
+    CHECK(school.gateway.count_rows(
               "accounts.mail_queue where state = 'waiting' and attempt_count = 2 and due_at > now()") == 1);
-    CHECK(m.g.count_rows("accounts.mail_queue l where problem like '%anna%'") == 0);
-    m.g.sql("update accounts.mail_queue set due_at = now(), until = now()");
-    m.g.send_email();
-    CHECK(m.g.count_rows("accounts.mail_queue where state = 'failed' and secret_ciphertext is null") == 1);
+    CHECK(school.gateway.count_rows("accounts.mail_queue l where problem like '%anna%'") == 0);
+    school.gateway.sql("update accounts.mail_queue set due_at = now(), until = now()");
+    school.gateway.send_email();
+    CHECK(school.gateway.count_rows(
+              "accounts.mail_queue where state = 'failed' and secret_ciphertext is null") == 1);
 }
 
 TEST_CASE("deleting an account deletes its password")
 {
-    passwords_fixture m;
-    m.set_up_password();
-    browser b(m.g);
+    passwords_fixture school;
+    school.set_up_password();
+    test_browser browser(school.gateway);
     REQUIRE(
-        passwords_fixture::sign_in_by_password(b, "anna@example.org", "correct horse battery").status == 303);
-    passwords_fixture::request_reset(b, "anna@example.org");
-    CHECK(b.get("/profile/export").contains("\"has_password\": true"));
-    REQUIRE(b.post("/profile/delete", {{"csrf", b.csrf()}, {"email", "anna@example.org"}}).status == 200);
+        passwords_fixture::sign_in_by_password(browser, "anna@example.org", "correct horse battery").status ==
+        303);
+    passwords_fixture::request_reset(browser, "anna@example.org");
+    CHECK(browser.get("/profile/export").contains("\"has_password\": true"));
+    REQUIRE(
+        browser.post("/profile/delete", {{"csrf", browser.csrf()}, {"email", "anna@example.org"}}).status ==
+        200);
     for (const auto* table : {"accounts.password_hashes", "accounts.password_links", "accounts.mail_queue"})
-        CHECK(m.g.count_rows(table) == 0);
+        CHECK(school.gateway.count_rows(table) == 0);
 }
 
 TEST_CASE("an email change requires verification, and the old address is notified")
 {
-    passwords_fixture m;
-    m.sign_in();
-    browser reader(m.g); // of the old mailbox, with a link to set a password
-    const auto old_link = m.reset_link(reader);
-    m.g.sql("delete from accounts.mail_queue");
-    CHECK(m.b.get("/profile").contains("href=\"/profile/email\""));
-    const auto no = passwords_fixture::request_email_change(m.b, "no address");
+    passwords_fixture school;
+    school.sign_in();
+    test_browser reader(school.gateway); // of the old mailbox, with a link to set a password
+    const auto old_link = school.reset_link(reader);
+    school.gateway.sql("delete from accounts.mail_queue");
+    CHECK(school.browser.get("/profile").contains("href=\"/profile/email\""));
+    const auto no = passwords_fixture::request_email_change(school.browser, "no address");
     CHECK(no.status == 422);
     CHECK(no.contains("The email address must contain an @"));
-    CHECK(m.g.count_rows("accounts.mail_queue") == 0);
+    CHECK(school.gateway.count_rows("accounts.mail_queue") == 0);
 
-    CHECK(passwords_fixture::request_email_change(m.b, "anna@example.net")
+    CHECK(passwords_fixture::request_email_change(school.browser, "anna@example.net")
             .contains("We sent an email to anna@example.net."));
-    const auto due = m.g.take_email();
+    const auto due = school.gateway.take_email();
     REQUIRE(due);
     CHECK(due->kind == "email_link");
     CHECK(due->email == "anna@example.net");
     const auto token = due->token;
-    CHECK(m.g.database_snapshot().find(token) == std::string::npos);
-    CHECK(m.g.query_value("select email from accounts.users where id = '" + m.anna + "'") ==
+    CHECK(school.gateway.database_snapshot().find(token) == std::string::npos);
+    CHECK(school.gateway.query_value("select email from accounts.users where id = '" + school.anna + "'") ==
           "anna@example.org");
 
     // Another user cannot confirm Anna's link.
-    m.g.call(
+    school.gateway.call(
         "POST", "/v1/users", R"({"email": "boris@example.org", "boom_code": "223456789", "locale": "en"})");
-    browser boris(m.g);
+    test_browser boris(school.gateway);
     REQUIRE(boris.sign_in("boris@example.org", "223456789").status == 303);
     const auto path = "/profile/email/confirm?token=" + token;
     CHECK(boris.get(path).contains("Your account email is boris@example.org."));
     CHECK(passwords_fixture::confirm_email_change(boris, token)
             .contains("Your account email is boris@example.org."));
-    browser outsider(m.g);
+    test_browser outsider(school.gateway);
     CHECK(outsider.get(path).header("Location").starts_with("/login?next=%2Fprofile%2Femail%2Fconfirm"));
 
-    const auto events = m.g.count_events("account_linked");
+    const auto events = school.gateway.count_events("account_linked");
     for (int i = 0; i < 2; ++i) // viewing does not consume it
-        CHECK(m.b.get(path).contains("<strong>anna@example.net</strong>"));
-    CHECK(
-        passwords_fixture::confirm_email_change(m.b, token).header("Location") == "/profile/email?changed=1");
-    CHECK(m.b.get("/profile").contains("anna@example.net"));
-    CHECK(m.g.count_events("account_linked") == events + 1);
-    CHECK(m.g.last_event("account_linked").at("/data/stepik_user_id") == "900");
-    CHECK(m.g.last_audit().at("/action") == "user.change");
-    CHECK(m.g.last_audit().at("/before/email") == "anna@example.org");
-    const auto notification = m.g.take_email();
+        CHECK(school.browser.get(path).contains("<strong>anna@example.net</strong>"));
+    CHECK(passwords_fixture::confirm_email_change(school.browser, token).header("Location") ==
+          "/profile/email?changed=1");
+    CHECK(school.browser.get("/profile").contains("anna@example.net"));
+    CHECK(school.gateway.count_events("account_linked") == events + 1);
+    CHECK(school.gateway.last_event("account_linked").at("/data/stepik_user_id") == "900");
+    CHECK(school.gateway.last_audit().at("/action") == "user.change");
+    CHECK(school.gateway.last_audit().at("/before/email") == "anna@example.org");
+    const auto notification = school.gateway.take_email();
     REQUIRE(notification);
     CHECK(notification->kind == "email_changed");
     CHECK(notification->email == "anna@example.org");
     CHECK(notification->account_email == "anna@example.net");
     CHECK(reader.get(old_link).status == 404); // what was emailed to the old one opens nothing any more
-    CHECK(m.b.get(path).contains("Your account email is anna@example.net.")); // the email opened again
-    CHECK(outsider.sign_in("anna@example.net", "123456789").status == 422);   // the email was a proof
-    const auto same = passwords_fixture::request_email_change(m.b, "anna@example.net");
+    CHECK(school.browser.get(path).contains(
+        "Your account email is anna@example.net."));                        // the email opened again
+    CHECK(outsider.sign_in("anna@example.net", "123456789").status == 422); // the email was a proof
+    const auto same = passwords_fixture::request_email_change(school.browser, "anna@example.net");
     CHECK(same.status == 422);
     CHECK(same.contains("This is already your email address."));
 }
 
 TEST_CASE("only the email, not the page, reveals that an address is taken")
 {
-    passwords_fixture m;
-    m.sign_in();
-    m.g.call(
+    passwords_fixture school;
+    school.sign_in();
+    school.gateway.call(
         "POST", "/v1/users", R"({"email": "boris@example.org", "boom_code": "223456789", "locale": "uk"})");
     auto response = [&](const std::string& email) {
-        auto page = passwords_fixture::request_email_change(m.b, email);
+        auto page = passwords_fixture::request_email_change(school.browser, email);
         CHECK(page.status == 200);
         page.text.erase(page.text.find(email), email.size());
         return page.text;
     };
     const auto of_taken = response("boris@example.org");
     CHECK(of_taken == response("free@example.org"));
-    const auto to_boris = m.g.take_email();
-    const auto hers = m.g.take_email();
+    const auto to_boris = school.gateway.take_email();
+    const auto hers = school.gateway.take_email();
     REQUIRE(to_boris);
     REQUIRE(hers);
     CHECK(to_boris->kind == "email_taken");
@@ -477,16 +489,17 @@ TEST_CASE("only the email, not the page, reveals that an address is taken")
     CHECK(to_boris->token.empty());
 
     // Somebody else was given it since.
-    m.g.call("POST", "/v1/users", R"({"email": "Free@example.org"})");
-    const auto before = m.g.database_snapshot();
-    const auto taken = passwords_fixture::confirm_email_change(m.b, hers->token);
+    school.gateway.call("POST", "/v1/users", R"({"email": "Free@example.org"})");
+    const auto before = school.gateway.database_snapshot();
+    const auto taken = passwords_fixture::confirm_email_change(school.browser, hers->token);
     CHECK(taken.status == 409);
     CHECK(taken.contains("Another account uses this email address."));
-    CHECK(m.g.database_snapshot() == before);
+    CHECK(school.gateway.database_snapshot() == before);
 
     // Nobody's mailbox is filled from here, whatever addresses are typed.
     for (int i = 2; i < max_failures_per_account; ++i)
-        CHECK(passwords_fixture::request_email_change(m.b, "n" + std::to_string(i) + "@example.org").status ==
-              200);
-    CHECK(passwords_fixture::request_email_change(m.b, "one.more@example.org").status == 429);
+        CHECK(
+            passwords_fixture::request_email_change(school.browser, "n" + std::to_string(i) + "@example.org")
+                .status == 200);
+    CHECK(passwords_fixture::request_email_change(school.browser, "one.more@example.org").status == 429);
 }

@@ -13,24 +13,26 @@ struct watching_class : classroom
     {
         set_grant(502, "confirmed", "now()");
         sign_in();
-        g.sql(
+        gateway.sql(
             "insert into accounts.users (id, email) select gen_random_uuid(), n || '@others.example' from generate_series(1, 4) n");
     }
 
     std::string request_link(int lesson, const std::string& window = "0")
     {
-        const auto next = b.post("/lessons/" + std::to_string(lesson) + "/watch",
-                               {{"csrf", b.csrf()}, {"course", "5"}, {"part", "1"}, {"window", window}})
-                              .header("Location");
+        const auto next =
+            browser
+                .post("/lessons/" + std::to_string(lesson) + "/watch",
+                    {{"csrf", browser.csrf()}, {"course", "5"}, {"part", "1"}, {"window", window}})
+                .header("Location");
         const auto text =
-            next.starts_with("/play/") ? next : b.get("/lessons/" + std::to_string(lesson)).text;
+            next.starts_with("/play/") ? next : browser.get("/lessons/" + std::to_string(lesson)).text;
         const auto start = text.find("/play/");
         return start == std::string::npos ? "" : text.substr(start, 70);
     }
 
     page_response open_in(const std::string& link, const char* destination)
     {
-        return b.get(link, {{"Sec-Fetch-Dest", destination}});
+        return browser.get(link, {{"Sec-Fetch-Dest", destination}});
     }
 
     std::string open_player(int lesson)
@@ -42,40 +44,43 @@ struct watching_class : classroom
 
     void report(const std::string& link, int played)
     {
-        REQUIRE(b.post(link + "/watched",
-                     {{"played", std::to_string(played)}, {"position", "2"}, {"length", "150"}})
+        REQUIRE(browser
+                    .post(link + "/watched",
+                        {{"played", std::to_string(played)}, {"position", "2"}, {"length", "150"}})
                     .status == 200);
     }
 
     void four_others_try(const std::string& video)
     {
-        g.sql("insert into accounts.playback_attempts (course_id, boom_media, user_id) select 5, '" + video +
-              "', id from accounts.users where email like '%@others.example'");
+        gateway.sql("insert into accounts.playback_attempts (course_id, boom_media, user_id) select 5, '" +
+                    video + "', id from accounts.users where email like '%@others.example'");
     }
 
     void let_a_minute_pass()
     {
-        g.sql("update accounts.playback_attempts set started_at = started_at - interval '61 s',"
-              " course_started_at = course_started_at - interval '61 s'");
+        gateway.sql("update accounts.playback_attempts set started_at = started_at - interval '61 s',"
+                    " course_started_at = course_started_at - interval '61 s'");
     }
 
     std::string problems()
     {
-        return g.query_value("select coalesce(string_agg(kind || ' ' || people || ' ' || detail, ', '), '')"
-                             " from catalog.v_problems where kind like 'playback%'");
+        return gateway.query_value(
+            "select coalesce(string_agg(kind || ' ' || people || ' ' || detail, ', '), '')"
+            " from catalog.v_problems where kind like 'playback%'");
     }
 
     std::string statuses()
     {
-        return g.query_value(
+        return gateway.query_value(
             "select coalesce(string_agg(course_id || ' ' || status, ', ' order by course_id), '') from catalog.player_statuses");
     }
 
     void set_key(int course, const std::string& key)
     {
-        REQUIRE(g.call("PUT", "/v1/courses/" + std::to_string(course),
-                     R"({"stepik_client_id": "c", "stepik_client_secret": "s", "boomstream_api_key": ")" +
-                         key + "\"}")
+        REQUIRE(gateway
+                    .call("PUT", "/v1/courses/" + std::to_string(course),
+                        R"({"stepik_client_id": "c", "stepik_client_secret": "s", "boomstream_api_key": ")" +
+                            key + "\"}")
                     .status < 300);
     }
 };
@@ -84,157 +89,164 @@ struct watching_class : classroom
 
 TEST_CASE("the failed attempts of the last five students are one problem, which a student's playback ends")
 {
-    watching_class c;
-    c.four_others_try("AAAAAAAA");
-    c.let_a_minute_pass();
-    CHECK(c.problems().empty());
-    c.report(c.open_player(502), 0); // a player that has only loaded
-    CHECK(c.problems().empty());
-    c.let_a_minute_pass();
-    CHECK(c.problems() == "playback_not_confirmed 5 Hello; Loops");
-    c.open_player(502); // a student counts once, and trying again hides nothing
-    CHECK(c.problems() == "playback_not_confirmed 5 Hello; Loops");
+    watching_class school;
+    school.four_others_try("AAAAAAAA");
+    school.let_a_minute_pass();
+    CHECK(school.problems().empty());
+    school.report(school.open_player(502), 0); // a player that has only loaded
+    CHECK(school.problems().empty());
+    school.let_a_minute_pass();
+    CHECK(school.problems() == "playback_not_confirmed 5 Hello; Loops");
+    school.open_player(502); // a student counts once, and trying again hides nothing
+    CHECK(school.problems() == "playback_not_confirmed 5 Hello; Loops");
 
-    c.report(c.open_player(502), 1);
-    CHECK(c.problems().empty());
-    CHECK(c.statuses() == "5 reporting");
+    school.report(school.open_player(502), 1);
+    CHECK(school.problems().empty());
+    CHECK(school.statuses() == "5 reporting");
 
     // The four are still the last who tried the first video, whatever else plays.
-    const auto stalled = c.open_player(501);
-    c.let_a_minute_pass();
-    c.report(c.open_player(502), 1);
-    CHECK(c.problems() == "playback_failing 5 Hello");
-    c.b.post(stalled, {});
-    c.g.sql(
+    const auto stalled = school.open_player(501);
+    school.let_a_minute_pass();
+    school.report(school.open_player(502), 1);
+    CHECK(school.problems() == "playback_failing 5 Hello");
+    school.browser.post(stalled, {});
+    school.gateway.sql(
         "insert into fixture.v_buyer_requests select request_id, user_id, 5, 'done', '', now() from accounts.requests");
-    CHECK(c.b.post(stalled, {}).contains("Other students could not start the player either"));
-    c.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
-    auto author = c.signed_in_browser("author@example.org", "223456789");
+    CHECK(school.browser.post(stalled, {}).contains("Other students could not start the player either"));
+    school.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
+    auto author = school.signed_in_browser("author@example.org", "223456789");
     CHECK(author.get("/admin/problems").contains("href=\"/admin/courses/5/preview\""));
     CHECK(
         author.get("/admin/courses/5/preview").header("Location") == "/admin/courses/5/lessons/501/preview");
-    CHECK(c.g.count_events("grant_revoke_requested") == 0);
+    CHECK(school.gateway.count_events("grant_revoke_requested") == 0);
 
-    c.report(stalled, 1);
-    CHECK(c.problems().empty());
+    school.report(stalled, 1);
+    CHECK(school.problems().empty());
 }
 
 TEST_CASE(
     "a link for a window works once, only there and only while the lesson is unlocked, and is no attempt")
 {
-    watching_class c;
-    const auto link = c.request_link(501, "1");
-    CHECK_FALSE(c.b.get("/lessons/501").contains(link));
-    CHECK(c.open_in(link, "iframe").status == 410);
-    CHECK(c.open_in(link, "document").header("Location") ==
+    watching_class school;
+    const auto link = school.request_link(501, "1");
+    CHECK_FALSE(school.browser.get("/lessons/501").contains(link));
+    CHECK(school.open_in(link, "iframe").status == 410);
+    CHECK(school.open_in(link, "document").header("Location") ==
           "https://play.boomstream.com/AAAAAAAA?id_recovery=731904652");
-    CHECK(c.open_in(link, "document").status == 410);
-    CHECK(c.g.count_rows("accounts.playback_attempts") == 0);
+    CHECK(school.open_in(link, "document").status == 410);
+    CHECK(school.gateway.count_rows("accounts.playback_attempts") == 0);
 
-    const auto late = c.request_link(501, "1");
-    c.g.sql("update fixture.v_grants set state = 'revoked', revoked_at = now()");
-    CHECK(c.open_in(late, "document").status == 403);
-    CHECK(c.request_link(501, "1").empty());
+    const auto late = school.request_link(501, "1");
+    school.gateway.sql("update fixture.v_grants set state = 'revoked', revoked_at = now()");
+    CHECK(school.open_in(late, "document").status == 403);
+    CHECK(school.request_link(501, "1").empty());
 }
 
 TEST_CASE(
     "a page repairs its player silently, once an hour, and the student's own request is never held back by that")
 {
-    watching_class c;
+    watching_class school;
     const fields automatic{{"automatic", "1"}};
-    const auto link = c.open_player(501);
-    CHECK(c.b.post(link, automatic).status == 202);
-    c.g.sql(
+    const auto link = school.open_player(501);
+    CHECK(school.browser.post(link, automatic).status == 202);
+    school.gateway.sql(
         "insert into fixture.v_buyer_requests select request_id, user_id, 5, 'refused', '', now() from accounts.requests;"
         "update accounts.requests set requested_at = now() - interval '59 minutes'");
-    CHECK(c.b.post(c.open_player(501), automatic).contains("\"is_failure\":false")); // no cause is known
-    CHECK(c.g.count_rows("accounts.v_requests where is_automatic") == 1);
-    c.g.sql("update accounts.requests set requested_at = now()");
-    CHECK(c.b.post(link, {}).status == 202);
-    CHECK(c.g.count_rows("accounts.v_requests where not is_automatic") == 1);
+    CHECK(school.browser.post(school.open_player(501), automatic)
+            .contains("\"is_failure\":false")); // no cause is known
+    CHECK(school.gateway.count_rows("accounts.v_requests where is_automatic") == 1);
+    school.gateway.sql("update accounts.requests set requested_at = now()");
+    CHECK(school.browser.post(link, {}).status == 202);
+    CHECK(school.gateway.count_rows("accounts.v_requests where not is_automatic") == 1);
 }
 
 TEST_CASE(
     "the author's word turns off the alarm and the silent repair for a project, until her own preview reports")
 {
-    watching_class c;
-    c.set_key(5, "one-key");
-    c.set_key(6, "one-key");
-    c.set_key(7, "other-key");
-    c.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
-    auto author = c.signed_in_browser("author@example.org", "223456789");
-    const auto confirm = [&](browser& who, const std::string& witness) {
-        return who.post("/admin/courses/5/lessons/501/playback", {{"csrf", who.csrf()}, {"witness", witness}})
+    watching_class school;
+    school.set_key(5, "one-key");
+    school.set_key(6, "one-key");
+    school.set_key(7, "other-key");
+    school.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
+    auto author = school.signed_in_browser("author@example.org", "223456789");
+    const auto confirm = [&](test_browser& user_browser, const std::string& proof) {
+        return user_browser
+            .post("/admin/courses/5/lessons/501/playback",
+                {{"csrf", user_browser.csrf()}, {"confirmed_by", proof}})
             .status;
     };
-    c.four_others_try("AAAAAAAA");
-    c.open_player(501);
-    c.let_a_minute_pass();
-    CHECK(confirm(c.b, "author") == 403);
+    school.four_others_try("AAAAAAAA");
+    school.open_player(501);
+    school.let_a_minute_pass();
+    CHECK(confirm(school.browser, "author") == 403);
     CHECK(confirm(author, "nobody") == 400);
-    CHECK_FALSE(c.problems().empty());
+    CHECK_FALSE(school.problems().empty());
 
     CHECK(confirm(author, "author") == 303);
-    CHECK(c.statuses() == "5 silent, 6 silent");
-    const auto link = c.open_player(501);
-    CHECK(c.b.post(link, {{"automatic", "1"}}).status == 200);
-    CHECK(c.g.count_rows("accounts.playback_attempts") + c.g.count_events("device_reset_requested") == 0);
+    CHECK(school.statuses() == "5 silent, 6 silent");
+    const auto link = school.open_player(501);
+    CHECK(school.browser.post(link, {{"automatic", "1"}}).status == 200);
+    CHECK(school.gateway.count_rows("accounts.playback_attempts") +
+              school.gateway.count_events("device_reset_requested") ==
+          0);
 
-    c.report(link, 1);
-    CHECK(c.statuses() == "5 silent, 6 silent");
+    school.report(link, 1);
+    CHECK(school.statuses() == "5 silent, 6 silent");
     confirm(author, "player");
-    CHECK(c.statuses() == "5 reporting, 6 reporting");
-    c.set_key(7, "one-key");
-    c.set_key(6, "third-key");
-    CHECK(c.statuses() == "5 reporting, 7 reporting");
+    CHECK(school.statuses() == "5 reporting, 6 reporting");
+    school.set_key(7, "one-key");
+    school.set_key(6, "third-key");
+    CHECK(school.statuses() == "5 reporting, 7 reporting");
 }
 
 TEST_CASE(
     "leaving for the window ends no failed attempt, and if all have left, the author's preview there does")
 {
-    watching_class c;
-    c.report(c.open_player(501), 1);
-    c.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
-    auto author = c.signed_in_browser("author@example.org", "223456789");
+    watching_class school;
+    school.report(school.open_player(501), 1);
+    school.add_member("author@example.org", "223456789", R"({"role": "author", "course_id": 5})");
+    auto author = school.signed_in_browser("author@example.org", "223456789");
     const auto confirm_window = [&] {
         author.post(
-            "/admin/courses/5/lessons/501/playback", {{"csrf", author.csrf()}, {"witness", "window"}});
+            "/admin/courses/5/lessons/501/playback", {{"csrf", author.csrf()}, {"confirmed_by", "window"}});
     };
-    c.four_others_try("AAAAAAAA");
-    c.open_player(501);
-    c.let_a_minute_pass();
-    REQUIRE(c.open_in(c.request_link(501, "1"), "document").status == 302);
+    school.four_others_try("AAAAAAAA");
+    school.open_player(501);
+    school.let_a_minute_pass();
+    REQUIRE(school.open_in(school.request_link(501, "1"), "document").status == 302);
     confirm_window();
-    CHECK(c.problems() == "playback_failing 5 Hello");
+    CHECK(school.problems() == "playback_failing 5 Hello");
 
-    c.g.sql("update accounts.playback_attempts set left_for_window = true where user_id <> '" + c.anna + "'");
-    CHECK(c.problems() == "playback_not_confirmed 5 Hello");
+    school.gateway.sql("update accounts.playback_attempts set left_for_window = true where user_id <> '" +
+                       school.anna + "'");
+    CHECK(school.problems() == "playback_not_confirmed 5 Hello");
     confirm_window();
-    CHECK(c.problems().empty());
+    CHECK(school.problems().empty());
 }
 
 TEST_CASE("a report from a lesson that has been locked ends no alarm, and finishes no video")
 {
-    watching_class c;
-    const auto played = c.open_player(501);
-    c.report(played, 1);
-    const auto stalled = c.open_player(501);
-    c.four_others_try("AAAAAAAA");
-    c.let_a_minute_pass();
-    c.g.sql("update catalog.courses set access_until = now() - interval '1 hour' where course_id = 5");
-    c.report(stalled, 1);
-    c.b.post(played + "/watched", {{"played", "2"}, {"position", "150"}, {"length", "150"}});
-    CHECK(c.g.count_rows("accounts.playback_attempts") == 5);
-    CHECK(c.g.count_rows("accounts.playback_positions where ended_at is not null") == 0);
+    watching_class school;
+    const auto played = school.open_player(501);
+    school.report(played, 1);
+    const auto stalled = school.open_player(501);
+    school.four_others_try("AAAAAAAA");
+    school.let_a_minute_pass();
+    school.gateway.sql(
+        "update catalog.courses set access_until = now() - interval '1 hour' where course_id = 5");
+    school.report(stalled, 1);
+    school.browser.post(played + "/watched", {{"played", "2"}, {"position", "150"}, {"length", "150"}});
+    CHECK(school.gateway.count_rows("accounts.playback_attempts") == 5);
+    CHECK(school.gateway.count_rows("accounts.playback_positions where ended_at is not null") == 0);
 }
 
 TEST_CASE("a link that was made before a replacement reports on the video that it plays")
 {
-    watching_class c;
-    const auto link = c.request_link(501);
-    c.g.sql("update accounts.play_links set boom_media = 'REPLACED'");
-    CHECK_THAT(c.open_in(link, "iframe").header("Location"), Catch::Contains("AAAAAAAA"));
-    CHECK(c.g.query_value("select boom_media from accounts.playback_attempts") == "AAAAAAAA");
-    c.report(link, 1);
-    CHECK(c.g.count_rows("accounts.playback_attempts") == 0);
+    watching_class school;
+    const auto link = school.request_link(501);
+    school.gateway.sql("update accounts.play_links set boom_media = 'REPLACED'");
+    CHECK_THAT(school.open_in(link, "iframe").header("Location"), Catch::Contains("AAAAAAAA"));
+    CHECK(school.gateway.query_value("select boom_media from accounts.playback_attempts") == "AAAAAAAA");
+    school.report(link, 1);
+    CHECK(school.gateway.count_rows("accounts.playback_attempts") == 0);
 }

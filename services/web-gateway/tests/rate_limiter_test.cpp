@@ -10,11 +10,11 @@ TEST_CASE("a burst up to the limit is allowed, and then requests follow the refi
     rate_limiter limiter(60);
     const rate_limiter::clock::time_point start{1h};
     for (int i = 59; i >= 0; --i) {
-        const auto a = limiter.try_acquire("anna", start);
-        CHECK(a.allowed);
-        CHECK(a.limit == 60);
-        CHECK(a.remaining == i);
-        CHECK(a.reset_after == std::chrono::seconds(60 - i));
+        const auto decision = limiter.try_acquire("anna", start);
+        CHECK(decision.allowed);
+        CHECK(decision.limit == 60);
+        CHECK(decision.remaining == i);
+        CHECK(decision.reset_after == std::chrono::seconds(60 - i));
     }
     const auto over = limiter.try_acquire("anna", start);
     CHECK_FALSE(over.allowed);

@@ -45,48 +45,49 @@ async::task<raw::reply> raw_exchange(int port, std::string bytes)
 // Anna learns and Clara is an author. The daemon also takes files, and has a long poll.
 struct overload_fixture : classroom
 {
-    fake_daemon guests{g.executor()};
-    second_gateway site{g, gateway_stubs{nullptr, {}, nullptr, {with_more_routes(guests.daemon_config())}}};
-    std::string clara = g.add_user("clara@example.net");
+    fake_daemon guests{gateway.executor()};
+    second_gateway site{
+        gateway, gateway_stubs{nullptr, {}, nullptr, {with_more_routes(guests.daemon_config())}}};
+    std::string clara = gateway.add_user("clara@example.net");
     std::string annas_cookie;
 
     overload_fixture()
     {
-        REQUIRE(
-            g.call("PUT", "/v1/users/" + clara + "/roles", R"({"role": "author", "course_id": 5})").status ==
-            200);
-        REQUIRE(b.sign_in("anna@example.org", "123456789").status == 303);
-        annas_cookie = "Cookie: __Host-session=" + b.token() + "\r\n";
+        REQUIRE(gateway.call("PUT", "/v1/users/" + clara + "/roles", R"({"role": "author", "course_id": 5})")
+                    .status == 200);
+        REQUIRE(browser.sign_in("anna@example.org", "123456789").status == 303);
+        annas_cookie = "Cookie: __Host-session=" + browser.token() + "\r\n";
     }
 
-    static upstream_daemon with_more_routes(upstream_daemon d)
+    static upstream_daemon with_more_routes(upstream_daemon daemon)
     {
-        slices::route r;
-        r.method = "POST";
-        r.path = "/v1/guests/files";
-        r.open_to = slices::audience::tools;
-        r.scope = "me";
-        r.body_limit = 1'000'000;
-        d.routes.push_back(r);
-        r.path = "/v1/guests/news";
-        r.waits = true;
-        d.routes.push_back(r);
-        return d;
+        slices::route route;
+        route.method = "POST";
+        route.path = "/v1/guests/files";
+        route.open_to = slices::audience::tools;
+        route.scope = "me";
+        route.body_limit = 1'000'000;
+        daemon.routes.push_back(route);
+        route.path = "/v1/guests/news";
+        route.waits = true;
+        daemon.routes.push_back(route);
+        return daemon;
     }
 
     std::string open_mini_app() // returns Anna's token
     {
         std::string app_token(64, 'b');
-        g.sql("insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)"
-              " values (gen_random_uuid(), sha256('" +
-              app_token + "'), '" + anna + "', 'mini_app', now() + interval '1 hour')");
+        gateway.sql(
+            "insert into accounts.sessions (session_id, token_hash, user_id, signed_in_by, expires_at)"
+            " values (gen_random_uuid(), sha256('" +
+            app_token + "'), '" + anna + "', 'mini_app', now() + interval '1 hour')");
         return app_token;
     }
 
     raw::reply send_raw(const std::string& bytes)
     {
         raw::reply out;
-        g.run([&]() -> async::task<void> { out = co_await raw_exchange(site.port(), bytes); });
+        gateway.run([&]() -> async::task<void> { out = co_await raw_exchange(site.port(), bytes); });
         return out;
     }
 
@@ -100,155 +101,159 @@ struct overload_fixture : classroom
 
 TEST_CASE("on every route an anonymous visitor's 5 KB are rejected before they are read", "[with-all]")
 {
-    running_gateway g;
-    fake_daemon any(g.executor());
-    any.next = [](raw::peer& p, const received_request&) -> async::task<void> {
-        co_await p.send(plain_response(404, ""));
+    running_gateway gateway;
+    fake_daemon any(gateway.executor());
+    any.next = [](raw::peer& peer, const received_request&) -> async::task<void> {
+        co_await peer.send(plain_response(404, ""));
     };
     gateway_stubs all;
-    for (const auto& s : slices::all())
-        if (!s.routes.empty())
+    for (const auto& slice : slices::all())
+        if (!slice.routes.empty())
             all.daemons.push_back(
-                {s.service, any.daemon_config().url, any.daemon_config().token, s.routes, {}});
-    second_gateway site(g, all);
+                {slice.service, any.daemon_config().url, any.daemon_config().token, slice.routes, {}});
+    second_gateway site(gateway, all);
     site.wiring().urls.has_mini_app = true;
-    upstream_client behind(g.executor(), all.daemons);
+    upstream_client behind(gateway.executor(), all.daemons);
     const auto table = with_upstream_routes(site.wiring(), behind, routes(site.wiring()));
     REQUIRE(std::ranges::count(table, std::string("/app/homework/{package}"), &http::route::pattern) == 1);
 
     // No body follows, so a server that reads on gives no response.
     const std::string declared = "Content-Length: 5000\r\n";
     const std::string secret(64, 'a');
-    const std::vector<std::string> strangers{declared, declared + "Expect: 100-continue\r\n",
+    const std::vector<std::string> anonymous_heads{declared, declared + "Expect: 100-continue\r\n",
         "Transfer-Encoding: chunked\r\n\r\n1388", declared + "Cookie: __Host-session=" + secret + "\r\n",
         declared + api_key_header(std::string(api_key_prefix) + secret), declared + api_key_header(secret),
         declared + api_key_header("wrong")};
     const std::regex parameter("\\{[^}]*\\}");
     std::size_t turn = 0;
-    for (const auto& r : table) {
-        INFO(r.method << " " << r.pattern);
-        REQUIRE(r.body_limit > 0);
-        REQUIRE((r.admit || r.body_limit <= 4096));
-        const auto target = std::regex_replace(r.pattern, parameter, "5");
+    for (const auto& route : table) {
+        INFO(route.method << " " << route.pattern);
+        REQUIRE(route.body_limit > 0);
+        REQUIRE((route.admit || route.body_limit <= 4096));
+        const auto target = std::regex_replace(route.pattern, parameter, "5");
         // Routes for more than a form meet every anonymous visitor, and the others one after another.
-        const auto attempt_count = r.body_limit > 16 * 1024 ? strangers.size() : 1;
-        g.run([&]() -> async::task<void> {
+        const auto attempt_count = route.body_limit > 16 * 1024 ? anonymous_heads.size() : 1;
+        gateway.run([&]() -> async::task<void> {
             for (std::size_t i = 0; i < attempt_count; ++i) {
-                const auto& headers = strangers[turn++ % strangers.size()];
-                const auto response = co_await raw_exchange(site.port(), raw_head(r.method, target, headers));
+                const auto& headers = anonymous_heads[turn++ % anonymous_heads.size()];
+                const auto response =
+                    co_await raw_exchange(site.port(), raw_head(route.method, target, headers));
                 INFO(headers);
                 CHECK(response.status == 413);
             }
         });
     }
-    for (const auto& one : any.received)
-        CHECK((one.method == "OPTIONS" && one.body.empty()));
+    for (const auto& request : any.received)
+        CHECK((request.method == "OPTIONS" && request.body.empty()));
 }
 
 TEST_CASE(
     "no route reserves memory for the file of a student who has no role and has bought nothing", "[with-all]")
 {
-    overload_fixture c;
-    c.guests.next = [](raw::peer& p, const received_request&) -> async::task<void> {
-        co_await p.send(plain_response(404, ""));
+    overload_fixture school;
+    school.guests.next = [](raw::peer& peer, const received_request&) -> async::task<void> {
+        co_await peer.send(plain_response(404, ""));
     };
     gateway_stubs all;
-    for (const auto& s : slices::all())
-        if (!s.routes.empty())
-            all.daemons.push_back(
-                {s.service, c.guests.daemon_config().url, c.guests.daemon_config().token, s.routes, {}});
-    second_gateway site(c.g, all);
+    for (const auto& slice : slices::all())
+        if (!slice.routes.empty())
+            all.daemons.push_back({slice.service, school.guests.daemon_config().url,
+                school.guests.daemon_config().token, slice.routes, {}});
+    second_gateway site(school.gateway, all);
     site.wiring().urls.has_mini_app = true;
-    upstream_client behind(c.g.executor(), all.daemons);
-    const auto key = api_key_header(c.create_api_key(c.anna, {"me"}));
-    const auto app = api_key_header(c.open_mini_app());
+    upstream_client behind(school.gateway.executor(), all.daemons);
+    const auto key = api_key_header(school.create_api_key(school.anna, {"me"}));
+    const auto app = api_key_header(school.open_mini_app());
     std::size_t uploads = 0;
-    for (const auto& r : with_upstream_routes(site.wiring(), behind, routes(site.wiring()))) {
-        const bool is_upload = r.body_limit > max_form_bytes;
-        if (!is_upload && !(r.method == "POST" && r.pattern.starts_with("/admin/")))
+    for (const auto& route : with_upstream_routes(site.wiring(), behind, routes(site.wiring()))) {
+        const bool is_upload = route.body_limit > max_form_bytes;
+        if (!is_upload && !(route.method == "POST" && route.pattern.starts_with("/admin/")))
             continue;
         uploads += is_upload;
-        INFO(r.method << " " << r.pattern);
-        const auto& who = r.pattern.starts_with("/v1/")    ? key
-                          : r.pattern.starts_with("/app/") ? app
-                                                           : c.annas_cookie;
-        const auto head = raw_head(r.method, std::regex_replace(r.pattern, std::regex("\\{[^}]*\\}"), "5"),
-            who + "Expect: 100-continue\r\nContent-Length: " + std::to_string(r.body_limit) + "\r\n");
-        c.g.run([&]() -> async::task<void> {
+        INFO(route.method << " " << route.pattern);
+        const auto& credentials = route.pattern.starts_with("/v1/")    ? key
+                                  : route.pattern.starts_with("/app/") ? app
+                                                                       : school.annas_cookie;
+        const auto head =
+            raw_head(route.method, std::regex_replace(route.pattern, std::regex("\\{[^}]*\\}"), "5"),
+                credentials + "Expect: 100-continue\r\nContent-Length: " + std::to_string(route.body_limit) +
+                    "\r\n");
+        school.gateway.run([&]() -> async::task<void> {
             const auto response = co_await raw_exchange(site.port(), head);
-            CHECK(response.status == (r.pattern.ends_with("/homework/{package}") ? 404 : 403));
+            CHECK(response.status == (route.pattern.ends_with("/homework/{package}") ? 404 : 403));
         });
     }
     CHECK(uploads >= 20);
-    for (const auto& one : c.guests.received)
-        CHECK((one.method == "OPTIONS" && one.verified_caller()));
+    for (const auto& request : school.guests.received)
+        CHECK((request.method == "OPTIONS" && request.verified_caller()));
 }
 
 TEST_CASE("students who fill their budget of bodies keep no author waiting")
 {
-    overload_fixture c;
+    overload_fixture school;
     const auto head = raw_head("PUT", "/v1/courses/5/media",
-        api_key_header(c.create_api_key(c.clara, {"courses"})) +
+        api_key_header(school.create_api_key(school.clara, {"courses"})) +
             "Content-Length: 300000\r\nExpect: 100-continue\r\n");
-    c.g.run([&]() -> async::task<void> {
+    school.gateway.run([&]() -> async::task<void> {
         const auto bytes = body_budget_limits().files.total;
-        const auto held = co_await c.site.wiring().user_limits.bodies.reserve("", "elsewhere", bytes);
-        const auto response = co_await raw_exchange(c.site.port(), head);
+        const auto held = co_await school.site.wiring().user_limits.bodies.reserve("", "elsewhere", bytes);
+        const auto response = co_await raw_exchange(school.site.port(), head);
         CHECK(response.status == 100);
     });
 }
 
 TEST_CASE("authenticated callers can send more than 4 KB, and a browser is informed of an expired session")
 {
-    overload_fixture c;
-    c.site.wiring().urls.has_mini_app = true;
-    const auto app_token = c.open_mini_app();
-    const auto form = "csrf=" + c.b.csrf() + "&words=" + std::string(10'000, 'a');
-    const auto post = [&](const std::string& target, const std::string& who, const std::string& body) {
+    overload_fixture school;
+    school.site.wiring().urls.has_mini_app = true;
+    const auto app_token = school.open_mini_app();
+    const auto form = "csrf=" + school.browser.csrf() + "&words=" + std::string(10'000, 'a');
+    const auto post = [&](const std::string& target, const std::string& credentials,
+                          const std::string& body) {
         const auto about = "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: " +
                            std::to_string(body.size()) + "\r\n";
-        return c.send_raw(raw_head("POST", target, who + about) + body);
+        return school.send_raw(raw_head("POST", target, credentials + about) + body);
     };
     const std::string file(900'000, 'f');
-    const std::vector<std::array<std::string, 3>> known{{"/guests/1", c.annas_cookie, form},
+    const std::vector<std::array<std::string, 3>> known{{"/guests/1", school.annas_cookie, form},
         {"/app/guests/1", api_key_header(app_token), form}, {"/v1/guests", api_key_header(token), form},
-        {"/v1/guests/files", api_key_header(c.create_api_key(c.anna, {"me"})), file}};
-    for (const auto& [target, who, body] : known) {
+        {"/v1/guests/files", api_key_header(school.create_api_key(school.anna, {"me"})), file}};
+    for (const auto& [target, credentials, body] : known) {
         INFO(target);
-        CHECK(post(target, who, body).status == 200);
-        REQUIRE_FALSE(c.guests.received.empty());
-        CHECK((c.guests.received.back().body == body));
-        CHECK(c.guests.received.back().verified_caller());
-        CHECK(c.guests.received.back().header_count("Coursegate-Body") == 1);
+        CHECK(post(target, credentials, body).status == 200);
+        REQUIRE_FALSE(school.guests.received.empty());
+        CHECK((school.guests.received.back().body == body));
+        CHECK(school.guests.received.back().verified_caller());
+        CHECK(school.guests.received.back().header_count("Coursegate-Body") == 1);
     }
 
-    c.g.sql("update accounts.sessions set expires_at = now()");
+    school.gateway.sql("update accounts.sessions set expires_at = now()");
     const auto page =
-        post("/guests/1", c.annas_cookie + "Accept: text/html\r\nAccept-Language: en\r\n", form);
+        post("/guests/1", school.annas_cookie + "Accept: text/html\r\nAccept-Language: en\r\n", form);
     CHECK(page.status == 413);
     CHECK(page.body.find("Your session has expired") != std::string::npos);
     CHECK(page.body.find("class=\"button\" href=\"/login\"") != std::string::npos);
     CHECK(post("/app/guests/1", api_key_header(app_token), form).headers.contains("www-authenticate"));
-    CHECK(c.guests.received.size() == known.size());
+    CHECK(school.guests.received.size() == known.size());
 }
 
 TEST_CASE("a provider sends up to 64 KB where the daemon knows the secret in the address")
 {
-    overload_fixture c;
-    c.guests.next = [](raw::peer& p, const received_request& a) -> async::task<void> {
-        const int status = a.method == "POST"             ? 200
-                           : a.target.ends_with("/right") ? 204
-                           : a.target.ends_with("/wrong") ? 404
-                                                          : 500;
-        co_await p.send(plain_response(status, ""));
+    overload_fixture school;
+    school.guests.next = [](raw::peer& peer, const received_request& request) -> async::task<void> {
+        const int status = request.method == "POST"             ? 200
+                           : request.target.ends_with("/right") ? 204
+                           : request.target.ends_with("/wrong") ? 404
+                                                                : 500;
+        co_await peer.send(plain_response(status, ""));
     };
     const auto notification = [&](const std::string& secret, std::size_t bytes) {
-        c.guests.received.clear();
+        school.guests.received.clear();
         const auto head =
             raw_head("POST", "/hooks/door/" + secret, "Content-Length: " + std::to_string(bytes) + "\r\n");
-        auto out = std::to_string(c.send_raw(head + std::string(bytes, 'n')).status);
-        for (const auto& one : c.guests.received)
-            out += " " + one.method + (one.verified_caller() ? "" : " unsigned");
+        auto out = std::to_string(school.send_raw(head + std::string(bytes, 'n')).status);
+        for (const auto& request : school.guests.received)
+            out += " " + request.method + (request.verified_caller() ? "" : " unsigned");
         return out;
     };
     CHECK(notification("right", 65'536) == "200 OPTIONS POST");
@@ -260,26 +265,26 @@ TEST_CASE("a provider sends up to 64 KB where the daemon knows the secret in the
 
 TEST_CASE("a person sends one file at a time, whatever keys that person has, and keeps nobody else waiting")
 {
-    overload_fixture c;
+    overload_fixture school;
     const auto upload = [&](const std::string& user) {
         return raw_head("POST", "/v1/guests/files",
-            api_key_header(c.create_api_key(user, {"me"})) +
+            api_key_header(school.create_api_key(user, {"me"})) +
                 "Content-Length: 200000\r\nExpect: 100-continue\r\n");
     };
-    const std::vector<std::string> heads{upload(c.anna), upload(c.anna), upload(c.clara)};
-    const auto finish = [](raw::peer& p) -> async::task<void> {
-        const auto go_on = co_await p.read_reply();
+    const std::vector<std::string> heads{upload(school.anna), upload(school.anna), upload(school.clara)};
+    const auto finish = [](raw::peer& peer) -> async::task<void> {
+        const auto go_on = co_await peer.read_reply();
         CHECK(go_on.status == 100);
-        co_await p.send(std::string(200'000, 'f'));
-        const auto done = co_await p.read_reply();
+        co_await peer.send(std::string(200'000, 'f'));
+        const auto done = co_await peer.read_reply();
         CHECK(done.status == 200);
     };
-    c.g.run([&]() -> async::task<void> {
-        const auto slow = co_await connect_and_send(c.site.port(), heads[0]);
+    school.gateway.run([&]() -> async::task<void> {
+        const auto slow = co_await connect_and_send(school.site.port(), heads[0]);
         const auto go_on = co_await slow->read_reply();
         CHECK(go_on.status == 100);
-        const auto second = co_await connect_and_send(c.site.port(), heads[1]);
-        const auto claras = co_await connect_and_send(c.site.port(), heads[2]);
+        const auto second = co_await connect_and_send(school.site.port(), heads[1]);
+        const auto claras = co_await connect_and_send(school.site.port(), heads[2]);
         co_await finish(*claras);
         CHECK(second->socket.available() == 0);
         slow->reset();
@@ -291,39 +296,40 @@ TEST_CASE("a person who reads nothing holds four connections to a daemon, whatev
 {
     int sending = 0;
     int limit = 0;
-    overload_fixture c;
-    c.guests.next = [&](raw::peer& p, const received_request& a) -> async::task<void> {
-        if (a.target != "/v1/guests") {
-            co_await p.send(plain_response(200, "at home"));
+    overload_fixture school;
+    school.guests.next = [&](raw::peer& peer, const received_request& request) -> async::task<void> {
+        if (request.target != "/v1/guests") {
+            co_await peer.send(plain_response(200, "at home"));
             co_return;
         }
         limit = std::max(limit, ++sending);
-        bool is_read = co_await p.send("HTTP/1.1 200 OK\r\nContent-Type: application/octet-stream\r\n\r\n");
+        bool is_read =
+            co_await peer.send("HTTP/1.1 200 OK\r\nContent-Type: application/octet-stream\r\n\r\n");
         while (is_read)
-            is_read = co_await p.send(std::string(65'536, 'x'));
+            is_read = co_await peer.send(std::string(65'536, 'x'));
         --sending;
     };
     std::vector<std::string> downloads;
     for (int i = 0; i < 8; ++i)
         downloads.push_back(
-            raw_head("GET", "/v1/guests", api_key_header(c.create_api_key(c.clara, {"courses"}))));
-    c.g.run([&]() -> async::task<void> {
+            raw_head("GET", "/v1/guests", api_key_header(school.create_api_key(school.clara, {"courses"}))));
+    school.gateway.run([&]() -> async::task<void> {
         raw_peers readers;
-        for (const auto& one : downloads) {
-            auto p = co_await connect_and_send(c.site.port(), one);
+        for (const auto& download : downloads) {
+            auto p = co_await connect_and_send(school.site.port(), download);
             readers.push_back(std::move(p));
         }
         const bool is_stuck = co_await testkit::eventually_async(20s, [&] { return sending >= 4; });
         CHECK(is_stuck);
         const auto others =
-            co_await raw_exchange(c.site.port(), raw_head("GET", "/guests/1", c.annas_cookie));
+            co_await raw_exchange(school.site.port(), raw_head("GET", "/guests/1", school.annas_cookie));
         CHECK(others.body == "at home");
         CHECK(limit == 4);
         for (const auto& p : readers)
             p->reset();
         // No permit leaks: each request reaches the daemon and releases it.
         const bool is_over = co_await testkit::eventually_async(
-            20s, [&] { return c.count_received("/v1/guests") == 8 && sending == 0; });
+            20s, [&] { return school.count_received("/v1/guests") == 8 && sending == 0; });
         CHECK(is_over);
     });
 }
@@ -332,36 +338,38 @@ TEST_CASE("anonymous requests get two permits per network and daemon, and a user
           "separate ones")
 {
     bool may_answer = false;
-    overload_fixture c;
-    c.guests.next = [&](raw::peer& p, const received_request& a) -> async::task<void> {
-        const bool waits =
-            a.target == "/open/1" || a.target == "/v1/guests/news" || a.target == "/hooks/door/slow";
+    overload_fixture school;
+    school.guests.next = [&](raw::peer& peer, const received_request& request) -> async::task<void> {
+        const bool waits = request.target == "/open/1" || request.target == "/v1/guests/news" ||
+                           request.target == "/hooks/door/slow";
         if (waits)
             co_await testkit::eventually_async(20s, [&] { return may_answer; });
-        co_await p.send(plain_response(200, "at home"));
+        co_await peer.send(plain_response(200, "at home"));
     };
-    const auto own_key = api_key_header(c.create_api_key(c.clara, {"me"}));
+    const auto own_key = api_key_header(school.create_api_key(school.clara, {"me"}));
     std::vector<std::string> slow(4, raw_head("GET", "/open/1", ""));
     slow.insert(slow.end(), 4, raw_head("POST", "/hooks/door/slow", ""));
     for (int i = 0; i < 10; ++i)
         slow.push_back(
-            raw_head("POST", "/v1/guests/news", api_key_header(c.create_api_key(c.clara, {"me"}))));
-    c.g.run([&]() -> async::task<void> {
+            raw_head("POST", "/v1/guests/news", api_key_header(school.create_api_key(school.clara, {"me"}))));
+    school.gateway.run([&]() -> async::task<void> {
         raw_peers waiting;
-        for (const auto& one : slow) {
-            auto p = co_await connect_and_send(c.site.port(), one);
+        for (const auto& connection : slow) {
+            auto p = co_await connect_and_send(school.site.port(), connection);
             waiting.push_back(std::move(p));
         }
         const bool is_full =
-            co_await testkit::eventually_async(20s, [&] { return c.guests.received.size() >= 12; });
+            co_await testkit::eventually_async(20s, [&] { return school.guests.received.size() >= 12; });
         CHECK(is_full);
-        const auto own = co_await raw_exchange(c.site.port(), raw_head("GET", "/v1/guests/own", own_key));
+        const auto own =
+            co_await raw_exchange(school.site.port(), raw_head("GET", "/v1/guests/own", own_key));
         CHECK(own.status == 200);
-        const auto annas = co_await raw_exchange(c.site.port(), raw_head("GET", "/open/2", c.annas_cookie));
+        const auto annas =
+            co_await raw_exchange(school.site.port(), raw_head("GET", "/open/2", school.annas_cookie));
         CHECK(annas.status == 200);
-        CHECK(c.count_received("/open/1") == 2);
-        CHECK(c.count_received("/hooks/door/slow") == 2);
-        CHECK(c.count_received("/v1/guests/news") == 8);
+        CHECK(school.count_received("/open/1") == 2);
+        CHECK(school.count_received("/hooks/door/slow") == 2);
+        CHECK(school.count_received("/v1/guests/news") == 8);
         may_answer = true;
         for (std::size_t i = 0; i < 8; ++i) { // the anonymous visitors who waited are served
             const auto late = co_await waiting[i]->read_reply();

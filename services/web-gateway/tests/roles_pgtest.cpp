@@ -9,95 +9,98 @@ using namespace coursegate::web_gateway::tests;
 
 TEST_CASE("assigning and removing a role are idempotent and audited")
 {
-    running_gateway g;
-    const auto id = g.add_user("anna@example.org");
+    running_gateway gateway;
+    const auto id = gateway.add_user("anna@example.org");
     const auto path = "/v1/users/" + id + "/roles";
 
-    auto reply = g.call("PUT", path, R"({"role": "support", "reason": "she answers the mail"})");
+    auto reply = gateway.call("PUT", path, R"({"role": "support", "reason": "she answers the mail"})");
     CHECK(reply.status == 200);
     CHECK(reply.at("/user_id") == id);
     CHECK(reply.at("/roles") == R"([{"course_id":null,"role":"support"}])");
-    auto row = g.last_audit();
+    auto row = gateway.last_audit();
     CHECK(row.at("/action") == "role.assign");
     CHECK(row.at("/target") == "user/" + id);
     CHECK(row.at("/after") == R"({"role":"support"})");
     CHECK(row.at("/reason") == "she answers the mail");
     CHECK(row.at("/address") == "127.0.0.1");
 
-    const auto before = g.database_snapshot();
-    CHECK(g.call("PUT", path, R"({"role": "support"})").status == 200);
-    CHECK(g.database_snapshot() == before);
+    const auto before = gateway.database_snapshot();
+    CHECK(gateway.call("PUT", path, R"({"role": "support"})").status == 200);
+    CHECK(gateway.database_snapshot() == before);
 
-    CHECK(g.call("PUT", path, R"({"role": "admin"})").size("/roles") == 2);
-    reply = g.call("DELETE", path + "?role=support");
+    CHECK(gateway.call("PUT", path, R"({"role": "admin"})").size("/roles") == 2);
+    reply = gateway.call("DELETE", path + "?role=support");
     CHECK(reply.status == 200);
     CHECK(reply.pluck("/roles", "role") == std::vector<std::string>{"admin"});
-    row = g.last_audit();
+    row = gateway.last_audit();
     CHECK(row.at("/action") == "role.remove");
     CHECK(row.at("/before") == R"({"role":"support"})");
 
-    const auto after = g.database_snapshot();
-    CHECK(g.call("DELETE", path + "?role=support").status == 200);
-    CHECK(g.database_snapshot() == after);
+    const auto after = gateway.database_snapshot();
+    CHECK(gateway.call("DELETE", path + "?role=support").status == 200);
+    CHECK(gateway.database_snapshot() == after);
 }
 
 TEST_CASE("the author role applies to specific courses")
 {
-    running_gateway g;
-    g.add_course(5);
-    g.add_course(6);
-    const auto path = "/v1/users/" + g.add_user("anna@example.org") + "/roles";
-    CHECK(g.call("PUT", path, R"({"role": "author", "course_id": 5})").status == 200);
-    const auto both = g.call("PUT", path, R"({"role": "author", "course_id": 6})");
+    running_gateway gateway;
+    gateway.add_course(5);
+    gateway.add_course(6);
+    const auto path = "/v1/users/" + gateway.add_user("anna@example.org") + "/roles";
+    CHECK(gateway.call("PUT", path, R"({"role": "author", "course_id": 5})").status == 200);
+    const auto both = gateway.call("PUT", path, R"({"role": "author", "course_id": 6})");
     CHECK(both.pluck("/roles", "course_id") == std::vector<std::string>{"5", "6"});
-    CHECK(g.call("DELETE", path + "?role=author&course_id=5").pluck("/roles", "course_id") ==
+    CHECK(gateway.call("DELETE", path + "?role=author&course_id=5").pluck("/roles", "course_id") ==
           std::vector<std::string>{"6"});
 }
 
 TEST_CASE("an invalid role is rejected with its field name and changes nothing")
 {
-    running_gateway g;
-    const auto path = "/v1/users/" + g.add_user("anna@example.org") + "/roles";
-    const auto before = g.database_snapshot();
-    CHECK(g.call("PUT", path, R"({"role": "root"})").error_summary() == "400 invalid_value role");
-    CHECK(g.call("PUT", path, R"({"role": "student"})").error_summary() == "400 invalid_value role");
-    CHECK(g.call("PUT", path, "{}").error_summary() == "400 missing_field role");
-    CHECK(g.call("PUT", path, R"({"role": "author"})").error_summary() == "400 missing_field course_id");
-    CHECK(g.call("PUT", path, R"({"role": "admin", "course_id": 5})").error_summary() ==
+    running_gateway gateway;
+    const auto path = "/v1/users/" + gateway.add_user("anna@example.org") + "/roles";
+    const auto before = gateway.database_snapshot();
+    CHECK(gateway.call("PUT", path, R"({"role": "root"})").error_summary() == "400 invalid_value role");
+    CHECK(gateway.call("PUT", path, R"({"role": "student"})").error_summary() == "400 invalid_value role");
+    CHECK(gateway.call("PUT", path, "{}").error_summary() == "400 missing_field role");
+    CHECK(
+        gateway.call("PUT", path, R"({"role": "author"})").error_summary() == "400 missing_field course_id");
+    CHECK(gateway.call("PUT", path, R"({"role": "admin", "course_id": 5})").error_summary() ==
           "400 invalid_value course_id");
-    CHECK(g.call("DELETE", path).error_summary() == "400 missing_field role");
+    CHECK(gateway.call("DELETE", path).error_summary() == "400 missing_field role");
     const auto nobody = "/v1/users/" + base::to_string(base::new_uuid()) + "/roles";
-    CHECK(g.call("PUT", nobody, R"({"role": "admin"})").error_summary() == "404 user_not_found id");
-    CHECK(g.call("DELETE", nobody + "?role=admin").error_summary() == "404 user_not_found id");
-    CHECK(g.database_snapshot() == before);
+    CHECK(gateway.call("PUT", nobody, R"({"role": "admin"})").error_summary() == "404 user_not_found id");
+    CHECK(gateway.call("DELETE", nobody + "?role=admin").error_summary() == "404 user_not_found id");
+    CHECK(gateway.database_snapshot() == before);
 }
 
 TEST_CASE("concurrent assignments of the same role store it once")
 {
-    running_gateway g;
-    const auto path = "/v1/users/" + g.add_user("anna@example.org") + "/roles";
+    running_gateway gateway;
+    const auto path = "/v1/users/" + gateway.add_user("anna@example.org") + "/roles";
     for (const auto& r :
-        g.call_concurrently(std::vector<std::string>(4, "PUT " + path), R"({"role": "ops"})"))
+        gateway.call_concurrently(std::vector<std::string>(4, "PUT " + path), R"({"role": "ops"})"))
         CHECK(r.status == 200);
-    CHECK(g.count_rows("accounts.user_roles") == 1);
-    CHECK(g.count_rows("accounts.audit_log where action = 'role.assign'") == 1);
+    CHECK(gateway.count_rows("accounts.user_roles") == 1);
+    CHECK(gateway.count_rows("accounts.audit_log where action = 'role.assign'") == 1);
 }
 
 TEST_CASE("the admin area is for people with a role, and everybody sees their own courses only")
 {
-    running_gateway g;
-    g.add_course(5);
-    browser anna(g);
-    browser outsider(g);
-    const auto made =
-        g.call("POST", "/v1/users", R"({"email": "anna@example.org", "boom_code": "123456789"})");
-    REQUIRE(made.status == 201);
+    running_gateway gateway;
+    gateway.add_course(5);
+    test_browser anna(gateway);
+    test_browser outsider(gateway);
+    const auto created =
+        gateway.call("POST", "/v1/users", R"({"email": "anna@example.org", "boom_code": "123456789"})");
+    REQUIRE(created.status == 201);
     CHECK(outsider.get("/admin").status == 302);
     REQUIRE(anna.sign_in("anna@example.org", "123456789").status == 303);
     CHECK(anna.get("/admin").status == 403);
     CHECK_FALSE(anna.get("/dashboard").contains("href=\"/admin\""));
-    REQUIRE(g.call("PUT", "/v1/users/" + made.at("/id") + "/roles", R"({"role": "author", "course_id": 5})")
-                .status == 200);
+    REQUIRE(
+        gateway
+            .call("PUT", "/v1/users/" + created.at("/id") + "/roles", R"({"role": "author", "course_id": 5})")
+            .status == 200);
     CHECK(anna.get("/admin").status == 200);
     CHECK(anna.get("/dashboard").contains("href=\"/admin\""));
 }

@@ -9,10 +9,10 @@ using namespace coursegate::web_gateway;
 namespace {
 
 template <class F>
-std::string error_from(F f)
+std::string error_from(F action)
 {
     try {
-        f();
+        action();
     }
     catch (const request_error& error) {
         return error.slug() + " " + error.field();
@@ -22,11 +22,11 @@ std::string error_from(F f)
 
 access_rule make_rule(std::string scope, std::int64_t id, courses::rule_kind rule)
 {
-    access_rule r;
-    r.scope = std::move(scope);
-    r.scope_id = id;
-    r.rule = rule;
-    return r;
+    access_rule out;
+    out.scope = std::move(scope);
+    out.scope_id = id;
+    out.rule = rule;
+    return out;
 }
 
 } // namespace
@@ -52,64 +52,65 @@ TEST_CASE("a rule that makes no sense is rejected with the field's name")
 
 TEST_CASE("the narrowest rule governs a lesson")
 {
-    lesson l;
-    l.id = 7;
-    l.module_id = 70;
-    l.gradable_steps = 3;
+    lesson test_lesson;
+    test_lesson.id = 7;
+    test_lesson.module_id = 70;
+    test_lesson.gradable_steps = 3;
     std::vector<access_rule> rules;
-    CHECK(rule_for(l, rules).rule == courses::rule_kind::on_pass);
-    CHECK(rule_for(l, rules).scope == "default");
+    CHECK(rule_for(test_lesson, rules).rule == courses::rule_kind::on_pass);
+    CHECK(rule_for(test_lesson, rules).scope == "default");
     rules.push_back(make_rule("course", 5, courses::rule_kind::always));
-    CHECK(rule_for(l, rules).rule == courses::rule_kind::always);
+    CHECK(rule_for(test_lesson, rules).rule == courses::rule_kind::always);
     rules.push_back(make_rule("module", 71, courses::rule_kind::manual));
-    CHECK(rule_for(l, rules).scope == "course");
+    CHECK(rule_for(test_lesson, rules).scope == "course");
     rules.push_back(make_rule("module", 70, courses::rule_kind::on_enrollment));
-    CHECK(rule_for(l, rules).rule == courses::rule_kind::on_enrollment);
+    CHECK(rule_for(test_lesson, rules).rule == courses::rule_kind::on_enrollment);
     rules.push_back(make_rule("lesson", 7, courses::rule_kind::manual));
-    CHECK(rule_for(l, rules).rule == courses::rule_kind::manual);
-    CHECK(rule_for(l, rules).scope_id == 7);
+    CHECK(rule_for(test_lesson, rules).rule == courses::rule_kind::manual);
+    CHECK(rule_for(test_lesson, rules).scope_id == 7);
 }
 
 TEST_CASE("a lesson nobody can pass opens with the one before it unless an author said otherwise")
 {
-    lesson l;
-    l.id = 7;
-    CHECK(rule_for(l, {}).rule == courses::rule_kind::with_previous);
-    CHECK(
-        rule_for(l, {make_rule("lesson", 7, courses::rule_kind::manual)}).rule == courses::rule_kind::manual);
-    CHECK(rule_for(l, {make_rule("course", 5, courses::rule_kind::on_pass)}).rule ==
+    lesson test_lesson;
+    test_lesson.id = 7;
+    CHECK(rule_for(test_lesson, {}).rule == courses::rule_kind::with_previous);
+    CHECK(rule_for(test_lesson, {make_rule("lesson", 7, courses::rule_kind::manual)}).rule ==
+          courses::rule_kind::manual);
+    CHECK(rule_for(test_lesson, {make_rule("course", 5, courses::rule_kind::on_pass)}).rule ==
           courses::rule_kind::with_previous);
-    CHECK(
-        rule_for(l, {make_rule("course", 5, courses::rule_kind::always)}).rule == courses::rule_kind::always);
-    CHECK(rule_for(l, {make_rule("lesson", 7, courses::rule_kind::on_pass)}).rule ==
+    CHECK(rule_for(test_lesson, {make_rule("course", 5, courses::rule_kind::always)}).rule ==
+          courses::rule_kind::always);
+    CHECK(rule_for(test_lesson, {make_rule("lesson", 7, courses::rule_kind::on_pass)}).rule ==
           courses::rule_kind::on_pass);
 }
 
 TEST_CASE("an author cannot change settings from the environment, but can change the rest")
 {
-    course_settings given;
-    given.id = 5;
-    given.stepik_client_id = "id";
-    given.stepik_client_secret = base::secret("secret");
+    course_settings settings;
+    settings.id = 5;
+    settings.stepik_client_id = "id";
+    settings.stepik_client_secret = base::secret("secret");
     course_settings desired;
     desired.id = 5;
-    CHECK(error_from([&] { reject_env_overrides(desired, given); }) == "(accepted)");
+    CHECK(error_from([&] { reject_env_overrides(desired, settings); }) == "(accepted)");
     desired.stepik_client_id = "id";
     desired.stepik_client_secret = base::secret("secret");
     desired.boomstream_api_key = std::optional(base::secret("mine"));
     desired.default_subscription = std::optional<std::string>("MINE");
-    CHECK(error_from([&] { reject_env_overrides(desired, given); }) == "(accepted)");
+    CHECK(error_from([&] { reject_env_overrides(desired, settings); }) == "(accepted)");
 
-    given.boomstream_api_key = std::optional(base::secret("theirs"));
-    CHECK(
-        error_from([&] { reject_env_overrides(desired, given); }) == "set_by_environment boomstream_api_key");
+    settings.boomstream_api_key = std::optional(base::secret("theirs"));
+    CHECK(error_from([&] { reject_env_overrides(desired, settings); }) ==
+          "set_by_environment boomstream_api_key");
     desired.boomstream_api_key.reset();
-    given.default_subscription = std::optional<std::string>("THEIRS");
-    CHECK(error_from([&] { reject_env_overrides(desired, given); }) ==
+    settings.default_subscription = std::optional<std::string>("THEIRS");
+    CHECK(error_from([&] { reject_env_overrides(desired, settings); }) ==
           "set_by_environment default_subscription");
     desired.stepik_client_secret = base::secret("other");
-    CHECK(error_from([&] { reject_env_overrides(desired, given); }) ==
+    CHECK(error_from([&] { reject_env_overrides(desired, settings); }) ==
           "set_by_environment stepik_client_secret");
     desired.stepik_client_id = "other";
-    CHECK(error_from([&] { reject_env_overrides(desired, given); }) == "set_by_environment stepik_client_id");
+    CHECK(error_from([&] { reject_env_overrides(desired, settings); }) ==
+          "set_by_environment stepik_client_id");
 }

@@ -103,7 +103,7 @@ public:
     json_document last_audit();
 
     // Starts the component that writes the environment's course once more.
-    void restart_with(course_settings given);
+    void restart_with(course_settings environment);
 
     // Cuts every connection of the daemon; `shut_out` also rejects new ones until allow_connections().
     void cut_connections(bool shut_out);

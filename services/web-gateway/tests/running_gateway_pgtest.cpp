@@ -139,33 +139,33 @@ testkit::test_schema gateway_test_schema(bool play_others)
     return {pass_second_factors_sql + other_slices};
 }
 
-db::settings with_db_limits(db::settings s)
+db::settings with_db_limits(db::settings settings)
 {
-    s.connections = 3;
-    return s;
+    settings.connections = 3;
+    return settings;
 }
 
 http::server_settings quiet_settings(const pages& site)
 {
-    http::server_settings s;
-    s.access_log = false;
-    s.render_error = [&site](const http::request& request, http::response& response) {
+    http::server_settings out;
+    out.access_log = false;
+    out.render_error = [&site](const http::request& request, http::response& response) {
         render_server_error(site, request, response);
     };
-    return s;
+    return out;
 }
 
 http::client_settings test_client_settings()
 {
-    http::client_settings s;
-    s.circuit_after = 1000; // tests cause 5xx on purpose
-    return s;
+    http::client_settings out;
+    out.circuit_after = 1000; // tests cause 5xx on purpose
+    return out;
 }
 
-const nlohmann::json* find_by_json_pointer(const nlohmann::json& j, const std::string& pointer)
+const nlohmann::json* find_by_json_pointer(const nlohmann::json& document, const std::string& pointer)
 {
     const nlohmann::json::json_pointer at(pointer);
-    return j.contains(at) ? &j.at(at) : nullptr;
+    return document.contains(at) ? &document.at(at) : nullptr;
 }
 
 } // namespace
@@ -274,11 +274,11 @@ struct running_gateway::impl
     http::client client;
 };
 
-void running_gateway::set_up_providers(const provider_settings& s)
+void running_gateway::set_up_providers(const provider_settings& settings)
 {
     auto& parts = impl_->parts;
-    parts.providers = identity_providers(parts.web, s);
-    parts.shared.urls = make_site_urls(s, parts.shared.urls.player);
+    parts.providers = identity_providers(parts.web, settings);
+    parts.shared.urls = make_site_urls(settings, parts.shared.urls.player);
 }
 
 void running_gateway::set_up_passwords()
@@ -383,10 +383,10 @@ std::vector<reply> running_gateway::call_concurrently(
     run([&]() -> async::task<void> {
         for (std::size_t i = 0; i < out.size(); ++i)
             gate.spawn("request", [&, i]() -> async::task<void> {
-                const auto& wanted = methods_and_targets[i];
-                const auto space = wanted.find(' ');
-                out[i] = co_await impl_->send_request(
-                    wanted.substr(0, space), wanted.substr(space + 1), body, headers, true);
+                const auto& method_and_target = methods_and_targets[i];
+                const auto space = method_and_target.find(' ');
+                out[i] = co_await impl_->send_request(method_and_target.substr(0, space),
+                    method_and_target.substr(space + 1), body, headers, true);
             });
         co_await gate.close(false);
     });
@@ -444,9 +444,9 @@ json_document running_gateway::last_audit()
     return out;
 }
 
-void running_gateway::restart_with(course_settings given)
+void running_gateway::restart_with(course_settings environment)
 {
-    environment_course again(impl_->db, impl_->keys, std::move(given));
+    environment_course again(impl_->db, impl_->keys, std::move(environment));
     run([&]() -> async::task<void> { co_await again.start(); });
 }
 
@@ -468,10 +468,10 @@ void running_gateway::allow_connections()
 void running_gateway::add_course(std::int64_t course_id)
 {
     const auto id = std::to_string(course_id);
-    const auto made = call("PUT", "/v1/courses/" + id,
+    const auto created = call("PUT", "/v1/courses/" + id,
         R"({"title": "Course )" + id + R"(", "stepik_client_id": "client", "stepik_client_secret": "secret",
             "boomstream_api_key": "key"})");
-    REQUIRE(made.status == 201);
+    REQUIRE(created.status == 201);
     sql("insert into fixture.v_public_courses values (" + id + ")");
     sql(R"(
     insert into fixture.v_structure (course_id, module_id, module_position, module_title, lesson_id,
@@ -491,10 +491,10 @@ void running_gateway::add_course(std::int64_t course_id)
 std::string running_gateway::add_user_with_code(
     const std::string& email, const std::string& code, const std::string& more)
 {
-    const auto made = call(
+    const auto created = call(
         "POST", "/v1/users", R"({"email": ")" + email + R"(", "boom_code": ")" + code + "\"" + more + "}");
-    REQUIRE(made.status == 201);
-    return made.at("/id");
+    REQUIRE(created.status == 201);
+    return created.at("/id");
 }
 
 std::string running_gateway::add_user(const std::string& email, std::int64_t stepik_user_id)
@@ -502,9 +502,9 @@ std::string running_gateway::add_user(const std::string& email, std::int64_t ste
     auto body = R"({"email": ")" + email + "\"}";
     if (stepik_user_id != 0)
         body = with_member(body, "stepik_user_id", std::to_string(stepik_user_id));
-    const auto made = call("POST", "/v1/users", body);
-    REQUIRE(made.status == 201);
-    return made.at("/id");
+    const auto created = call("POST", "/v1/users", body);
+    REQUIRE(created.status == 201);
+    return created.at("/id");
 }
 
 db::settings running_gateway::settings() const

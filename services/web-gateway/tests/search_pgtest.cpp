@@ -14,12 +14,12 @@ namespace {
 struct search_fixture : classroom
 {
     std::string clara = add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 5})");
-    browser author = signed_in_browser("clara@example.net", "333333333");
+    test_browser author = signed_in_browser("clara@example.net", "333333333");
 
     // `names` is a query for first and last names.
     void add_students(const std::string& names)
     {
-        g.sql(
+        gateway.sql(
             "with added as (insert into accounts.users (id, email, first_name, last_name, stepik_user_id)"
             " select gen_random_uuid(), 'u' || row_number() over () || '@example.com', *, 5000 + row_number() over ()"
             " from (" +
@@ -29,9 +29,9 @@ struct search_fixture : classroom
     }
 };
 
-page_response search_as(browser& who, const std::string& words, const std::string& more = {})
+page_response search_as(test_browser& user_browser, const std::string& words, const std::string& more = {})
 {
-    return who.get("/admin/search?q=" + base::percent_encode(words) + more);
+    return user_browser.get("/admin/search?q=" + base::percent_encode(words) + more);
 }
 
 std::vector<std::string> result_titles(const page_response& page)
@@ -52,9 +52,9 @@ using title_list = std::vector<std::string>;
 
 TEST_CASE("a name is found as people type it, although the database has the locale C")
 {
-    search_fixture s;
-    s.add_students("values ('Юлия', 'Соколова'), ('Фёдор', 'Римский-Корсаков'), ('Мар’яна', 'Їжак'),"
-                   " ('José', 'O’Brien'), ('Olha', 'Shcherbak'), ('Александр', 'Дмитриев')");
+    search_fixture school;
+    school.add_students("values ('Юлия', 'Соколова'), ('Фёдор', 'Римский-Корсаков'), ('Мар’яна', 'Їжак'),"
+                        " ('José', 'O’Brien'), ('Olha', 'Shcherbak'), ('Александр', 'Дмитриев')");
     const std::vector<std::pair<std::string, std::vector<std::string>>> spellings{
         {"Юлия Соколова",
             {"СОКОЛОВА", "соколова юлия", "сок юл", "Соколова Ю.", "колов", "Sokolova", "Yulia", "Julia",
@@ -68,75 +68,75 @@ TEST_CASE("a name is found as people type it, although the database has the loca
     for (const auto& [name, typed] : spellings)
         for (const auto& words : typed) {
             INFO(words);
-            const auto page = search_as(s.author, words);
+            const auto page = search_as(school.author, words);
             CHECK(result_titles(page) == title_list{name});
             CHECK_FALSE(page.contains("No exact matches"));
         }
     for (const auto* words : {"Сокалова", "Соклова", "Сокоолва юлия", "Sokolvoa", "cjrjkjdf", "ыщлщдщмф"}) {
         INFO(words);
-        const auto page = search_as(s.author, words);
+        const auto page = search_as(school.author, words);
         CHECK(result_titles(page) == title_list{"Юлия Соколова"});
         CHECK(page.contains("No exact matches"));
     }
     for (const auto* words : {"Соловьёва", "Соколова Фёдор", "500", "u9@example.com"}) {
         INFO(words);
-        CHECK(search_as(s.author, words).contains("Nothing found"));
+        CHECK(search_as(school.author, words).contains("Nothing found"));
     }
 }
 
 TEST_CASE("the best matches come first, however many worse ones there are")
 {
-    search_fixture s;
-    s.add_students("select 'Мариана', '' from generate_series(1, 250)"
-                   " union all values ('Анатолий', ''), ('Ana', ''), ('Аня', 'Ана')");
-    const auto page = search_as(s.author, "ana");
+    search_fixture school;
+    school.add_students("select 'Мариана', '' from generate_series(1, 250)"
+                        " union all values ('Анатолий', ''), ('Ana', ''), ('Аня', 'Ана')");
+    const auto page = search_as(school.author, "ana");
     const auto titles = result_titles(page);
     CHECK(titles == title_list{"Ana", "Anna", "Аня Ана", "Анатолий", "Мариана", "Analytics"});
     CHECK(page.contains("200+"));
     CHECK(page.contains("kind=contact"));
 
-    const auto all = search_as(s.author, "ana", "&kind=contact");
+    const auto all = search_as(school.author, "ana", "&kind=contact");
     CHECK(result_titles(all).size() == max_search_results);
     CHECK(all.contains("Add a word to narrow the search"));
 }
 
 TEST_CASE("wildcards and other hostile searches are only text", "[with-all]")
 {
-    search_fixture s;
+    search_fixture school;
     for (const auto& words : std::vector<std::string>{"%", "_", "a__a", "\\", "'", "ь", "(", "@", "<script>",
              std::string("x\0x", 3), std::string(200, 'z'), "99999999999999999999999", "q w e r t y u i o p"})
     {
         INFO(words);
-        const auto page = search_as(s.author, words);
+        const auto page = search_as(school.author, words);
         CHECK(page.status < 500);
-        CHECK_FALSE(page.contains(s.anna));
+        CHECK_FALSE(page.contains(school.anna));
         CHECK_FALSE(page.contains("<script>"));
     }
-    CHECK(search_as(s.author, std::string(201, 'z')).status == 400);
-    CHECK(search_as(s.author, "\xff").status == 400);
-    CHECK(search_as(s.author, "a").contains(s.anna));
-    CHECK(search_as(s.author, "anna", "&kind=nonsense").contains("Nothing found"));
+    CHECK(search_as(school.author, std::string(201, 'z')).status == 400);
+    CHECK(search_as(school.author, "\xff").status == 400);
+    CHECK(search_as(school.author, "a").contains(school.anna));
+    CHECK(search_as(school.author, "anna", "&kind=nonsense").contains("Nothing found"));
 }
 
 TEST_CASE("a search finds the pages, courses and lessons that its reader may open")
 {
-    search_fixture s;
-    s.g.add_course(6);
-    s.g.sql("update catalog.courses set title = 'Python ' || course_id;"
-            "update accounts.users set locale = 'ru' where id = '" +
-            s.clara + "'");
-    CHECK(result_titles(search_as(s.author, "python")) == title_list{"Python 5"});
-    const auto lessons = search_as(s.author, "loops"); // course 6 has such a lesson too
+    search_fixture school;
+    school.gateway.add_course(6);
+    school.gateway.sql("update catalog.courses set title = 'Python ' || course_id;"
+                       "update accounts.users set locale = 'ru' where id = '" +
+                       school.clara + "'");
+    CHECK(result_titles(search_as(school.author, "python")) == title_list{"Python 5"});
+    const auto lessons = search_as(school.author, "loops"); // course 6 has such a lesson too
     CHECK(result_titles(lessons) == title_list{"Loops"});
     CHECK(lessons.contains("/admin/courses/5?lesson=502#lesson-502"));
     for (const auto* words : {"команда", "team"})
-        CHECK(result_titles(search_as(s.author, words)) == title_list{"Команда"});
-    CHECK(result_titles(search_as(s.author, "audit log")).size() == 1);
+        CHECK(result_titles(search_as(school.author, words)) == title_list{"Команда"});
+    CHECK(result_titles(search_as(school.author, "audit log")).size() == 1);
 
-    const auto id = s.add_member("max@example.net", "444444444");
-    s.g.sql("insert into accounts.team_members (course_id, user_id, permissions) values (5, '" + id +
-            "', '{course}')");
-    auto member = s.signed_in_browser("max@example.net", "444444444");
+    const auto id = school.add_member("max@example.net", "444444444");
+    school.gateway.sql("insert into accounts.team_members (course_id, user_id, permissions) values (5, '" +
+                       id + "', '{course}')");
+    auto member = school.signed_in_browser("max@example.net", "444444444");
     CHECK(result_titles(search_as(member, "access rules")) == title_list{"Access rules"});
     for (const auto* words : {"audit log", "import students", "anna", "900", "python 6"})
         CHECK(result_titles(search_as(member, words)).empty());
@@ -144,8 +144,8 @@ TEST_CASE("a search finds the pages, courses and lessons that its reader may ope
 
 TEST_CASE("every tolerance of a search reaches the index of people")
 {
-    running_gateway g;
-    db::session session(g.settings());
+    running_gateway gateway;
+    db::session session(gateway.settings());
     session.execute_plain("set enable_seqscan = off");
     for (const auto* tolerance : {"exact", "prefix", "part", "typo"}) {
         const auto plan = session.transact([&](db::transaction& tx) {
@@ -163,16 +163,16 @@ TEST_CASE("every tolerance of a search reaches the index of people")
 
 TEST_CASE("a phone number in any format, a username and a Stepik ID are found only by those who may see them")
 {
-    search_fixture s;
-    s.add_students("values ('Olha', 'Shcherbak'), ('Yulia', 'Sokolova')");
-    s.g.sql(
+    search_fixture school;
+    school.add_students("values ('Olha', 'Shcherbak'), ('Yulia', 'Sokolova')");
+    school.gateway.sql(
         "update accounts.users set phone = case first_name when 'Olha' then '380501234567' when 'Yulia' then '79121234567' end");
-    const auto key = s.create_api_key(s.clara, {"read"});
+    const auto key = school.create_api_key(school.clara, {"read"});
     const auto count_finding = [&](const std::string& typed, const std::string& surname) {
         const auto query = "?q=" + base::percent_encode(typed);
-        return int{s.author.get("/admin/search" + query).contains(surname)} +
-               int{s.author.get("/admin/students" + query).contains(surname)} +
-               int{has(s.call_with_key(key, "GET", "/v1/users" + query).text, surname)};
+        return int{school.author.get("/admin/search" + query).contains(surname)} +
+               int{school.author.get("/admin/students" + query).contains(surname)} +
+               int{has(school.call_with_key(key, "GET", "/v1/users" + query).text, surname)};
     };
     for (const auto* typed : {"380501234567", "+380 (50) 123-45-67", "050 123 45 67", "00380501234567",
              "tel:+380501234567", "+380 (0)50 123‑45‑67"})
@@ -184,18 +184,18 @@ TEST_CASE("a phone number in any format, a username and a Stepik ID are found on
     for (const auto* typed : {"8 (912) 123-45-67", "9121234567", "123-45-67"})
         CHECK(count_finding(typed, "Sokolova") == 3);
 
-    s.g.sql("update accounts.users set telegram_username = 'nightowl' where first_name = 'Olha'");
+    school.gateway.sql("update accounts.users set telegram_username = 'nightowl' where first_name = 'Olha'");
     CHECK(count_finding("nightowl", "Shcherbak") == 3);
     CHECK(count_finding("5001", "Shcherbak") == 3);
 
     // The author sees only the name and the email of a guest.
-    s.g.sql(
+    school.gateway.sql(
         "update accounts.users set stepik_user_id = 9876, guest_course_ids = '{5}' where first_name = 'Olha'");
     CHECK(count_finding("Olha", "Shcherbak") == 3);
     for (const auto* hidden : {"+380501234567", "nightowl", "Olha night", "9876"})
         CHECK(count_finding(hidden, "Shcherbak") == 0);
 
-    s.g.sql(
+    school.gateway.sql(
         "create or replace view accounts.v_test_accounts as select 'monitor'::text as slice, id as user_id from accounts.users");
     CHECK(count_finding("Yulia", "Sokolova") == 0);
 }

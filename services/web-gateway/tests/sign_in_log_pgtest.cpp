@@ -25,21 +25,21 @@ nlohmann::json find_log_line(const testkit::captured_log& log, const std::string
 
 TEST_CASE("every failed sign-in is logged with its method and network, and no secret")
 {
-    site_with_providers w;
-    w.add_account("anna@example.org", "123456789");
+    site_with_providers fixture;
+    fixture.add_account("anna@example.org", "123456789");
     const std::string token(64, 'a');
     const testkit::captured_log log;
-    auto b = w.new_browser();
-    b.sign_in("Anna@Example.org", "987654321");
-    b.post(
+    auto browser = fixture.new_browser();
+    browser.sign_in("Anna@Example.org", "987654321");
+    browser.post(
         "/login/password", {{"csrf", "x"}, {"email", "anna@example.org"}, {"password", "a wrong password"}});
-    b.get("/login/link?token=" + token);
-    w.sign_in("google", b, "nobody");
-    w.sign_in("stepik", b, "bad");
-    b.get("/login/telegram/callback?id=1&auth_date=1&hash=" + token);
-    b.post("/app/session", {{"init_data", "id=1&hash=" + token}});
-    b.get("/v1/me", {{"Authorization", "Bearer " + token}});
-    b.get("/v1/users", {{"Authorization", "Bearer " + token}});
+    browser.get("/login/link?token=" + token);
+    fixture.sign_in("google", browser, "nobody");
+    fixture.sign_in("stepik", browser, "bad");
+    browser.get("/login/telegram/callback?id=1&auth_date=1&hash=" + token);
+    browser.post("/app/session", {{"init_data", "id=1&hash=" + token}});
+    browser.get("/v1/me", {{"Authorization", "Bearer " + token}});
+    browser.get("/v1/users", {{"Authorization", "Bearer " + token}});
 
     for (const auto* method :
         {"code", "password", "link", "google", "stepik", "telegram", "mini_app", "api_key"})
@@ -59,16 +59,16 @@ TEST_CASE("every failed sign-in is logged with its method and network, and no se
 
 TEST_CASE("a forbidden request is logged with its caller")
 {
-    site_with_providers w;
-    const auto id = w.add_account("anna@example.org", "123456789");
-    auto b = w.new_browser();
-    b.sign_in("anna@example.org", "123456789");
+    site_with_providers fixture;
+    const auto id = fixture.add_account("anna@example.org", "123456789");
+    auto browser = fixture.new_browser();
+    browser.sign_in("anna@example.org", "123456789");
     const testkit::captured_log log;
-    CHECK(b.get("/admin/students").status == 403);
-    CHECK(b.get("/admin/audit-log/csv").status == 403);
+    CHECK(browser.get("/admin/students").status == 403);
+    CHECK(browser.get("/admin/audit-log/csv").status == 403);
     const auto line = find_log_line(log, "refused", "path", "/admin/audit-log/csv");
     INFO(line);
-    CHECK(line.value("who", "") == "user/" + id);
+    CHECK(line.value("caller", "") == "user/" + id);
     CHECK(line.value("network", "") == "127.0.0.0/24");
     CHECK(line.value("status", 0) == 403);
 }

@@ -17,10 +17,10 @@ namespace {
 
 // "invalid_value next"
 template <class F>
-std::string thrown_error(F f)
+std::string thrown_error(F action)
 {
     try {
-        f();
+        action();
     }
     catch (const request_error& error) {
         CHECK_FALSE(error.message().empty());
@@ -34,14 +34,14 @@ std::string thrown_error(F f)
 
 TEST_CASE("attempts are allowed up to the account limit; the wait is whole seconds and never zero")
 {
-    recent_failures f;
-    f.of_account = 9;
-    f.account_blocked_by = noon;
-    CHECK_FALSE(lockout_remaining(f, noon));
-    f.of_account = 10;
-    CHECK(lockout_remaining(f, noon + 10min) == 50min);
-    CHECK(lockout_remaining(f, noon + 10min + 1us) == 50min);
-    CHECK(lockout_remaining(f, noon + 2h) == 1s);
+    recent_failures failures;
+    failures.of_account = 9;
+    failures.account_blocked_by = noon;
+    CHECK_FALSE(lockout_remaining(failures, noon));
+    failures.of_account = 10;
+    CHECK(lockout_remaining(failures, noon + 10min) == 50min);
+    CHECK(lockout_remaining(failures, noon + 10min + 1us) == 50min);
+    CHECK(lockout_remaining(failures, noon + 2h) == 1s);
 }
 
 TEST_CASE("a session's use is recorded at most once an hour")

@@ -18,7 +18,7 @@ const clock::time_point morning{100h};
 
 // Everybody comes at once, every fifth mistypes the first time and needs ten seconds for the second. Returns when the
 // last one has signed in.
-clock::duration time_to_sign_in_all(sign_in_throttle& pace, int students)
+clock::duration time_to_sign_in_all(sign_in_throttle& throttle, int students)
 {
     struct moment
     {
@@ -33,22 +33,22 @@ clock::duration time_to_sign_in_all(sign_in_throttle& pace, int students)
         next.push({morning, i, false, false});
     auto last = morning;
     while (!next.empty()) {
-        auto m = next.top();
+        auto attempt = next.top();
         next.pop();
-        const auto account = "student " + std::to_string(m.student);
-        if (!m.has_slot) {
-            const auto wait = pace.reserve_slot(school, account, m.at);
+        const auto account = "student " + std::to_string(attempt.student);
+        if (!attempt.has_slot) {
+            const auto wait = throttle.reserve_slot(school, account, attempt.at);
             CHECK(wait <= sign_in_throttle::max_delay);
-            m.at += wait;
-            m.has_slot = true;
-            next.push(m);
+            attempt.at += wait;
+            attempt.has_slot = true;
+            next.push(attempt);
         }
-        else if (m.student % 5 == 0 && !m.is_second) {
-            pace.record_failure(school, account, m.at);
-            next.push({m.at + 10s, m.student, true, false});
+        else if (attempt.student % 5 == 0 && !attempt.is_second) {
+            throttle.record_failure(school, account, attempt.at);
+            next.push({attempt.at + 10s, attempt.student, true, false});
         }
         else
-            last = std::max(last, m.at);
+            last = std::max(last, attempt.at);
     }
     return last - morning;
 }
@@ -56,12 +56,12 @@ clock::duration time_to_sign_in_all(sign_in_throttle& pace, int students)
 // The number of attempts per hour for an attacker who retries immediately.
 int guesses_in_an_hour(const std::function<std::string(int)>& account)
 {
-    sign_in_throttle pace;
+    sign_in_throttle throttle;
     int out = 0;
     for (auto now = morning; now < morning + 1h; ++out) {
         const auto at = account(out);
-        now += pace.reserve_slot(school, at, now) + 1ms;
-        pace.record_failure(school, at, now);
+        now += throttle.reserve_slot(school, at, now) + 1ms;
+        throttle.record_failure(school, at, now);
     }
     return out;
 }
@@ -72,10 +72,10 @@ TEST_CASE(
     "five hundred students behind one address sign in within five minutes, with a hundred typing errors")
 {
     const int errors_before = GENERATE(0, 100);
-    sign_in_throttle pace;
+    sign_in_throttle throttle;
     for (int i = 0; i < errors_before; ++i)
-        pace.record_failure(school, "somebody", morning);
-    CHECK(time_to_sign_in_all(pace, 500) < 5min);
+        throttle.record_failure(school, "somebody", morning);
+    CHECK(time_to_sign_in_all(throttle, 500) < 5min);
 }
 
 TEST_CASE("each failed guess increases the delay")
@@ -86,27 +86,27 @@ TEST_CASE("each failed guess increases the delay")
 
 TEST_CASE("guesses at some accounts do not delay sign-ins to others")
 {
-    sign_in_throttle pace;
+    sign_in_throttle throttle;
     for (int i = 0; i < 300; ++i)
-        pace.record_failure(school, "anna", morning);
+        throttle.record_failure(school, "anna", morning);
     for (int i = 0; i < 10; ++i)
-        pace.reserve_slot(school, "anna", morning);
-    CHECK(pace.reserve_slot(school, "anna", morning) > 10s);
-    CHECK(pace.reserve_slot(school, "boris", morning) == 0s);
-    CHECK(pace.reserve_slot(school, "boris", morning) < 1s);
-    CHECK(pace.reserve_slot({{"203.0.113.8"}}, "anna", morning) == 0s); // another network
+        throttle.reserve_slot(school, "anna", morning);
+    CHECK(throttle.reserve_slot(school, "anna", morning) > 10s);
+    CHECK(throttle.reserve_slot(school, "boris", morning) == 0s);
+    CHECK(throttle.reserve_slot(school, "boris", morning) < 1s);
+    CHECK(throttle.reserve_slot({{"203.0.113.8"}}, "anna", morning) == 0s); // another network
 }
 
 TEST_CASE("a wide network is throttled when its subnets are not, and old failures expire")
 {
-    sign_in_throttle pace;
+    sign_in_throttle throttle;
     const auto from = [](int part) {
         return std::vector<sign_in_throttle::network>{{"part " + std::to_string(part), 50}, {"whole", 100}};
     };
     for (int i = 0; i < 120; ++i)
-        pace.record_failure(from(i), "account " + std::to_string(i), morning);
-    pace.reserve_slot(from(1000), "anna", morning);
-    CHECK(pace.reserve_slot(from(1001), "boris", morning) > 0s);
-    pace.reserve_slot(from(1002), "anna", morning + 2h);
-    CHECK(pace.reserve_slot(from(1003), "boris", morning + 2h) == 0s);
+        throttle.record_failure(from(i), "account " + std::to_string(i), morning);
+    throttle.reserve_slot(from(1000), "anna", morning);
+    CHECK(throttle.reserve_slot(from(1001), "boris", morning) > 0s);
+    throttle.reserve_slot(from(1002), "anna", morning + 2h);
+    CHECK(throttle.reserve_slot(from(1003), "boris", morning + 2h) == 0s);
 }

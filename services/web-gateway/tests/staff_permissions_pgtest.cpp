@@ -10,7 +10,7 @@ using namespace coursegate::web_gateway::tests;
 
 namespace {
 
-void compare_with_view(classroom& c, const std::set<std::string>& roles, const site::team_rights& teams)
+void compare_with_view(classroom& school, const std::set<std::string>& roles, const site::team_rights& teams)
 {
     std::vector<slices::right> every{slices::right::member, slices::right::owner};
     every.insert(every.end(), slices::grantable_rights.begin(), slices::grantable_rights.end());
@@ -19,9 +19,9 @@ void compare_with_view(classroom& c, const std::set<std::string>& roles, const s
             const auto name = std::string(slices::to_string(permission));
             CAPTURE(roles, name, course);
             const auto allows = [&](const char* column) {
-                return c.g.count_rows(fmt::format(
+                return school.gateway.count_rows(fmt::format(
                            "accounts.v_staff_permissions where user_id = '{}' and (course_id is null or course_id = {}) and '{}' = any ({})",
-                           c.anna, course, name, column)) > 0;
+                           school.anna, course, name, column)) > 0;
             };
             const auto may = site::rights_of(roles, {5}, teams, permission);
             CHECK(allows("can_view") == may.can_view(course));
@@ -34,21 +34,21 @@ void compare_with_view(classroom& c, const std::set<std::string>& roles, const s
 
 TEST_CASE("SQL and C++ agree on every role and permission")
 {
-    classroom c;
-    c.g.add_course(6);
-    compare_with_view(c, {}, {});
+    classroom school;
+    school.gateway.add_course(6);
+    compare_with_view(school, {}, {});
     for (const std::string role : {"author", "support", "ops", "admin"}) {
-        c.g.sql(
+        school.gateway.sql(
             fmt::format("insert into accounts.user_roles (user_id, role, course_id) values ('{}', '{}', {})",
-                c.anna, role, role == "author" ? "5" : "null"));
-        compare_with_view(c, {role}, {});
-        c.g.sql("delete from accounts.user_roles");
+                school.anna, role, role == "author" ? "5" : "null"));
+        compare_with_view(school, {role}, {});
+        school.gateway.sql("delete from accounts.user_roles");
     }
     for (const auto held : slices::grantable_rights) {
-        c.g.sql(fmt::format(
+        school.gateway.sql(fmt::format(
             "insert into accounts.team_members (course_id, user_id, permissions) values (5, '{}', '{{{}}}')",
-            c.anna, slices::to_string(held)));
-        compare_with_view(c, {}, {{5, {held}}});
-        c.g.sql("delete from accounts.team_members");
+            school.anna, slices::to_string(held)));
+        compare_with_view(school, {}, {{5, {held}}});
+        school.gateway.sql("delete from accounts.team_members");
     }
 }

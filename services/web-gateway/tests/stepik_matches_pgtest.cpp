@@ -32,14 +32,14 @@ struct roster : testkit::database
     }
     std::string deliver_match(std::int64_t stepik_user_id, base::time_point as_of)
     {
-        events::stepik_account_found e;
-        e.user_id = base::parse_uuid(ann).value();
-        e.course_id = 5;
-        e.stepik_user_id = stepik_user_id;
-        e.account_updated_at = as_of;
+        events::stepik_account_found event;
+        event.user_id = base::parse_uuid(ann).value();
+        event.course_id = 5;
+        event.stepik_user_id = stepik_user_id;
+        event.account_updated_at = as_of;
         return owner().transact([&](db::transaction& tx) {
             tx.exec_script("set local search_path = accounts, catalog");
-            return apply_stepik_match(tx, e);
+            return apply_stepik_match(tx, event);
         });
     }
     std::string linked_stepik_id()

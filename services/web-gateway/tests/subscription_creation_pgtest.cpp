@@ -28,23 +28,23 @@ struct uploaded_course : classroom
     int create_calls = 0;
     nlohmann::json subscriptions = nlohmann::json::array();
     std::map<std::string, std::set<std::string>> videos; // by subscription
-    http::server boomstream{g.executor(), http::server_settings(), boomstream_routes()};
+    http::server boomstream{gateway.executor(), http::server_settings(), boomstream_routes()};
     std::string url = start_boomstream();
-    http::client web{g.executor()};
+    http::client web{gateway.executor()};
     course_checks checks{web, url, url};
-    second_gateway front{g, gateway_stubs{nullptr, {}, &checks}};
-    browser author{g, front.port()};
+    second_gateway front{gateway, gateway_stubs{nullptr, {}, &checks}};
+    test_browser author{gateway, front.port()};
 
     uploaded_course()
     {
         add_member("boris@example.net", "222222222", R"({"role": "author", "course_id": 5})");
         REQUIRE(author.sign_in("boris@example.net", "222222222").status == 303);
-        g.sql("delete from catalog.lesson_media; delete from catalog.subscriptions;"
-              "update catalog.courses set default_subscription = null");
+        gateway.sql("delete from catalog.lesson_media; delete from catalog.subscriptions;"
+                    "update catalog.courses set default_subscription = null");
     }
     ~uploaded_course()
     {
-        g.run([this]() -> async::task<void> { co_await boomstream.stop(); });
+        gateway.run([this]() -> async::task<void> { co_await boomstream.stop(); });
     }
 
     std::vector<http::route> boomstream_routes()
@@ -54,7 +54,7 @@ struct uploaded_course : classroom
     }
     std::string start_boomstream()
     {
-        g.run([this]() -> async::task<void> { co_await boomstream.start(); });
+        gateway.run([this]() -> async::task<void> { co_await boomstream.start(); });
         return "http://127.0.0.1:" + std::to_string(boomstream.port());
     }
 
@@ -116,13 +116,13 @@ struct uploaded_course : classroom
     void run_attempts()
     {
         for (int attempt = 0; attempt < 6; ++attempt) {
-            g.sql("update catalog.subscription_requests set due_at = now() where due_at > now()");
-            g.run([this] { return create_requested_subscription(front.wiring()); });
+            gateway.sql("update catalog.subscription_requests set due_at = now() where due_at > now()");
+            gateway.run([this] { return create_requested_subscription(front.wiring()); });
         }
     }
     std::string default_subscription()
     {
-        return g.query_value("select coalesce(default_subscription, '') from catalog.courses");
+        return gateway.query_value("select coalesce(default_subscription, '') from catalog.courses");
     }
     bool asks_for_code() { return author.get("/admin/courses/5/settings").contains("New subscription code"); }
 };
@@ -147,7 +147,7 @@ TEST_CASE("the files of all folders are offered, and only a suitable subscriptio
         course.submit("media/select", {{"lesson-501", "FILE1002 OWN"}, {"lesson-502", "FILE1003 OWN"}});
     CHECK(shared.contains("File FILE1003"));
     CHECK_FALSE(shared.contains("will share the subscription"));
-    REQUIRE(course.g
+    REQUIRE(course.gateway
                 .call("POST", "/v1/courses/5/media",
                     R"({"dry_run": true, "rows": [{"lesson_id": 501, "part": 1, "boom_media": "AAAAAAAA"}]})")
                 .status == 200);
@@ -160,14 +160,14 @@ TEST_CASE(
 {
     uploaded_course course;
     course.behaviour = GENERATE(creation::works, creation::loses_response);
-    course.g.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('test', 'test')");
+    course.gateway.sql("insert into accounts.boomstream_pause (paused_by, reason) values ('test', 'test')");
     course.attach(501, "AAAAAAAA");
     course.attach(502, "BBBBBBBB");
     course.run_attempts();
     CHECK(course.create_calls == 0);
     CHECK_FALSE(course.asks_for_code());
 
-    course.g.sql("delete from accounts.boomstream_pause");
+    course.gateway.sql("delete from accounts.boomstream_pause");
     course.run_attempts();
     CHECK(course.default_subscription() == "OURS1");
     course.attach(503, "CCCCCCCC");
@@ -178,7 +178,7 @@ TEST_CASE(
     course.run_attempts();
     CHECK(course.create_calls == 2);
     CHECK(
-        course.g.query_value(
+        course.gateway.query_value(
             "select count(*) from catalog.v_free_lesson_requests where subscription_code = 'OURS2'") == "2");
     for (const std::string page : {"", "/settings", "/lessons/501/free", "/lessons/501/video", "/probe"})
         CHECK_FALSE(course.author.get("/admin/courses/5" + page).contains("“single”"));
@@ -194,7 +194,8 @@ TEST_CASE("the author is asked for an existing subscription after a refusal, or 
     course.run_attempts();
     if (course.behaviour == creation::loses_request) {
         CHECK_FALSE(course.asks_for_code());
-        course.g.sql("update catalog.subscription_requests set started_at = now() - interval '61 seconds'");
+        course.gateway.sql(
+            "update catalog.subscription_requests set started_at = now() - interval '61 seconds'");
         course.run_attempts();
     }
     CHECK(course.create_calls == 2);

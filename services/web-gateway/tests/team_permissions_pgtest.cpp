@@ -21,7 +21,7 @@ struct route_permission
 };
 
 // The routes for the staff, each with the permission of its line in the table.
-std::vector<route_permission> routes_with_permissions(all_routes_fixture& s)
+std::vector<route_permission> routes_with_permissions(all_routes_fixture& school)
 {
     std::map<std::string, std::string> table;
     std::ifstream file("services/web-gateway/tests/team_permissions.txt");
@@ -36,7 +36,7 @@ std::vector<route_permission> routes_with_permissions(all_routes_fixture& s)
             table[method + " " + path] = needs;
     }
     std::vector<route_permission> out;
-    for (const auto& [method, pattern] : s.every_route()) {
+    for (const auto& [method, pattern] : school.every_route()) {
         if (!pattern.starts_with("/admin") && !pattern.starts_with("/v1/") && !pattern.starts_with("/api/"))
             continue;
         const auto line = table.extract(method + " " + pattern);
@@ -54,7 +54,7 @@ std::vector<route_permission> routes_with_permissions(all_routes_fixture& s)
 struct team_member_fixture : all_routes_fixture
 {
     std::string olga = add_member("olga@example.net", "444444444");
-    browser at{g, site.port()};
+    test_browser staff_browser{gateway, site.port()};
     std::vector<route_permission> all = routes_with_permissions(*this);
     std::string key, csrf;
     std::int64_t course = 5;
@@ -62,13 +62,13 @@ struct team_member_fixture : all_routes_fixture
 
     team_member_fixture()
     {
-        g.add_course(6);
+        gateway.add_course(6);
         std::vector<std::string> scopes;
         for (const auto& s : all_api_scopes())
             scopes.push_back(s.name);
         key = create_api_key(olga, scopes);
-        REQUIRE(at.sign_in_by_link(olga).status == 303);
-        csrf = at.csrf();
+        REQUIRE(staff_browser.sign_in_by_link(olga).status == 303);
+        csrf = staff_browser.csrf();
     }
 
     void set_permissions(std::int64_t course_id, const std::set<std::string>& rights)
@@ -79,23 +79,25 @@ struct team_member_fixture : all_routes_fixture
         std::string list;
         for (const auto& r : rights)
             list += (list.empty() ? "" : ",") + r;
-        g.sql("delete from accounts.team_members; insert into accounts.team_members values (" +
-              std::to_string(course) + ", '" + olga + "', '{" + list + "}')");
+        gateway.sql("delete from accounts.team_members; insert into accounts.team_members values (" +
+                    std::to_string(course) + ", '" + olga + "', '{" + list + "}')");
     }
 
     // No route takes this body or a stream's query, so nothing is changed and every response ends.
-    page_response request_route(const route_permission& r)
+    page_response request_route(const route_permission& route)
     {
         static const std::regex person(R"((/users|/students|/members)/\{id\})"), number(R"(\{\w+\})");
-        auto target = std::regex_replace(std::regex_replace(r.pattern, person, "$1/" + anna), number, "5");
+        auto target =
+            std::regex_replace(std::regex_replace(route.pattern, person, "$1/" + anna), number, "5");
         if (target.ends_with("/stream") || target.ends_with("/updates"))
             target += "?no_such_field=1";
         upstream.received.clear();
-        const bool reads = r.method == "GET";
+        const bool reads = route.method == "GET";
         if (target.starts_with("/admin"))
-            return reads ? at.get(target) : at.post(target, {{"csrf", csrf}, {"no_such_field", "1"}});
-        browser program(g, site.port());
-        return program.send(r.method, target, reads ? "" : R"({"no_such_field": 1})",
+            return reads ? staff_browser.get(target)
+                         : staff_browser.post(target, {{"csrf", csrf}, {"no_such_field", "1"}});
+        test_browser program(gateway, site.port());
+        return program.send(route.method, target, reads ? "" : R"({"no_such_field": 1})",
             {{"Authorization", "Bearer " + key}, {"Content-Type", "application/json"}});
     }
 
@@ -105,20 +107,20 @@ struct team_member_fixture : all_routes_fixture
         for (std::sregex_iterator i(page.text.begin(), page.text.end(), link_pattern), end; i != end; ++i) {
             const std::string method = (*i)[1] == "href" ? "GET" : "POST", path = (*i)[2];
             const route_permission* led_to = nullptr;
-            for (const auto& r : all)
-                if (r.method == method && slices::patterns_overlap(r.pattern, path) &&
-                    (!led_to || r.pattern == path))
-                    led_to = &r;
+            for (const auto& route : all)
+                if (route.method == method && slices::patterns_overlap(route.pattern, path) &&
+                    (!led_to || route.pattern == path))
+                    led_to = &route;
             if (led_to && !holds.contains(led_to->needs))
                 FAIL_CHECK("the page offers " << method << " " << path);
         }
     }
 
-    void check_route(const route_permission& r)
+    void check_route(const route_permission& route)
     {
-        INFO(r.method << " " << r.pattern << " needs " << r.needs);
-        const auto response = request_route(r);
-        if (!holds.contains(r.needs)) {
+        INFO(route.method << " " << route.pattern << " needs " << route.needs);
+        const auto response = request_route(route);
+        if (!holds.contains(route.needs)) {
             CHECK(response.status == 403);
             CHECK(upstream.received.empty());
             return;
@@ -126,8 +128,9 @@ struct team_member_fixture : all_routes_fixture
         CHECK(response.status != 403);
         CHECK(response.status != 500);
         if (!upstream.received.empty())
-            CHECK(rights_of(upstream.received.front().verified_caller().value().who).own == std::set{course});
-        else if (course != 5 && (has(r.pattern, "{course_id}") || has(r.pattern, "s/{id}")))
+            CHECK(rights_of(upstream.received.front().verified_caller().value().viewer).own_courses ==
+                  std::set{course});
+        else if (course != 5 && (has(route.pattern, "{course_id}") || has(route.pattern, "s/{id}")))
             CHECK(response.status >= 400);
         if (course != 5 || !(holds.contains("students") || holds.contains("exports")))
             CHECK_FALSE((response.contains("anna@") || response.contains("Anna")));
@@ -140,7 +143,7 @@ struct team_member_fixture : all_routes_fixture
 
 TEST_CASE("each kind of member gets exactly the routes that the table gives", "[team][with-all][slow]")
 {
-    team_member_fixture m;
+    team_member_fixture school;
     std::set<std::string> every_right;
     std::vector<std::pair<std::int64_t, std::set<std::string>>> kinds{{5, {}}};
     for (const auto r : slices::grantable_rights) {
@@ -151,14 +154,14 @@ TEST_CASE("each kind of member gets exactly the routes that the table gives", "[
     kinds.emplace_back(6, every_right);
     for (const auto& [course, rights] : kinds) {
         CAPTURE(course, rights);
-        m.set_permissions(course, rights);
-        const auto before = m.g.database_snapshot();
-        for (const auto& r : m.all)
-            if (!m.holds.contains(r.needs))
-                m.check_route(r);
-        CHECK(m.g.database_snapshot() == before);
-        for (const auto& r : m.all)
-            if (m.holds.contains(r.needs))
-                m.check_route(r);
+        school.set_permissions(course, rights);
+        const auto before = school.gateway.database_snapshot();
+        for (const auto& r : school.all)
+            if (!school.holds.contains(r.needs))
+                school.check_route(r);
+        CHECK(school.gateway.database_snapshot() == before);
+        for (const auto& r : school.all)
+            if (school.holds.contains(r.needs))
+                school.check_route(r);
     }
 }

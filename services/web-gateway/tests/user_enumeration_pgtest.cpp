@@ -83,15 +83,15 @@ struct enumeration_fixture : classroom
 {
     std::string clara = add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 6})");
     std::string key = create_api_key(clara, {"me", "read", "grants", "people"});
-    browser author = signed_in_browser("clara@example.net", "333333333");
+    test_browser author = signed_in_browser("clara@example.net", "333333333");
     std::string own = call_with_key(key, "POST", "/v1/users", R"({"email": "own@example.net"})").at("/id");
     std::vector<std::string> seen;
 
     explicit enumeration_fixture(bool are_here)
     {
-        g.add_course(6);
+        gateway.add_course(6);
         if (are_here)
-            g.sql(R"(
+            gateway.sql(R"(
     insert into accounts.users (id, email, first_name, phone, stepik_user_id, stepik_verified_at, telegram_id, telegram_verified_at,
       email_verified_at)
     select gen_random_uuid(), 'h' || n || '@example.org', 'Geheim', '7916000000' || n, 910 + n, now(), 70 + n, now(), now()
@@ -101,36 +101,37 @@ struct enumeration_fixture : classroom
     }
 
     // JSON must be the same word for word. A page says how long ago things were, so its elements are counted.
-    void record_response(const std::string& what, const page_response& page)
+    void record_response(const std::string& label, const page_response& page)
     {
-        INFO(what);
+        INFO(label);
         CHECK_FALSE(page.contains("Geheim"));
         const bool is_json = page.header("Content-Type").starts_with("application/json");
         seen.push_back(
-            what + " " + std::to_string(page.status) + " " +
+            label + " " + std::to_string(page.status) + " " +
             (is_json ? mask_volatile_values(page.text) : std::to_string(std::ranges::count(page.text, '<'))));
     }
 
-    void run_probe(const enumeration_probe& p)
+    void run_probe(const enumeration_probe& probe)
     {
-        const auto method = p.route.substr(0, p.route.find(' '));
-        auto target = p.route.substr(method.size() + 1);
+        const auto method = probe.route.substr(0, probe.route.find(' '));
+        auto target = probe.route.substr(method.size() + 1);
         for (auto at = target.find('{'); at != target.npos; at = target.find('{')) {
             const auto name = target.substr(at, target.find('}') - at + 1);
             target.replace(at, name.size(),
                 name == "{course_id}"      ? "6"
                 : name == "{lesson_id}"    ? "501"
-                : has(target, "/imports/") ? g.query_value("select import_id from accounts.imports")
+                : has(target, "/imports/") ? gateway.query_value("select import_id from accounts.imports")
                                            : own);
         }
         header_list headers;
         if (target.starts_with("/v1/"))
             headers = {{"Authorization", "Bearer " + key}, {"Content-Type", "application/json"}};
-        record_response(p.route + p.query + p.body, author.send(method, target + p.query, p.body, headers));
-        if (p.route.ends_with("/start"))
-            g.run([&]() -> async::task<void> {
-                co_await g.db().transact(
-                    [&](db::transaction& tx) { return process_import_batch(tx, g.keys(), 100); });
+        record_response(probe.route + probe.query + probe.body,
+            author.send(method, target + probe.query, probe.body, headers));
+        if (probe.route.ends_with("/start"))
+            gateway.run([&]() -> async::task<void> {
+                co_await gateway.db().transact(
+                    [&](db::transaction& tx) { return process_import_batch(tx, gateway.keys(), 100); });
             });
     }
 
@@ -147,20 +148,20 @@ struct enumeration_fixture : classroom
             author.post("/admin/students/" + own + "/account",
                 {{"csrf", author.csrf()}, {"email", "h6@example.org"}, {"stepik_user_id", "916"},
                     {"phone", "+79160000006"}, {"reason", "x"}}));
-        browser inside(g); // the author has the code
+        test_browser inside(gateway); // the author has the code
         CHECK(inside.sign_in("h1@example.org", "777777777").status == 303);
         for (const auto* path : {"/v1/me", "/dashboard", "/profile", "/profile/identities"})
             record_response(path, inside.get(path));
-        for (const auto& r : routes(g.wiring())) {
+        for (const auto& route : routes(gateway.wiring())) {
             const auto any_of = [&](std::initializer_list<const char*> parts) {
-                return std::ranges::any_of(parts, [&](const char* part) { return has(r.pattern, part); });
+                return std::ranges::any_of(parts, [&](const char* part) { return has(route.pattern, part); });
             };
             // Streams do not end, and the rest asks Boomstream or the broker.
-            if (r.method == "GET" && any_of({"/admin", "/v1/"}) &&
+            if (route.method == "GET" && any_of({"/admin", "/v1/"}) &&
                 !any_of({"stream", "updates", "choice", "videos", "dead-letters", "/v1/me"}))
-                run_probe({"GET " + r.pattern});
+                run_probe({"GET " + route.pattern});
         }
-        seen.push_back(g.query_value(
+        seen.push_back(gateway.query_value(
             "select string_agg(type, ' ' order by id) from accounts.outbox")); // feed and webhooks
     }
 };
@@ -170,11 +171,11 @@ struct enumeration_fixture : classroom
 TEST_CASE("every route responds the same for a hidden user and an unknown one", "[with-all]")
 {
     const auto responses = [](bool are_here) {
-        enumeration_fixture s(are_here);
-        s.run_all_probes();
-        CHECK(s.g.count_rows(
-                  "accounts.users where created_by = 'user/" + s.clara + "' and email like 'h_@%'") == 5);
-        return s.seen;
+        enumeration_fixture school(are_here);
+        school.run_all_probes();
+        CHECK(school.gateway.count_rows("accounts.users where created_by = 'user/" + school.clara +
+                                        "' and email like 'h_@%'") == 5);
+        return school.seen;
     };
     const auto of_hidden = responses(true);
     const auto of_newcomers = responses(false);
@@ -211,9 +212,9 @@ TEST_CASE("each route that names a person, and each unique field of an account, 
             CHECK((!names || std::ranges::find(probes, route, &enumeration_probe::route) != probes.end()));
         }
     // Staff write neither Google's subject nor the HMAC of an older system's code.
-    running_gateway g;
+    running_gateway gateway;
     CHECK(
-        g.query_value(
+        gateway.query_value(
             "select string_agg(indexname, ' ' order by indexname collate \"C\") from pg_indexes where schemaname = 'accounts'"
             " and tablename = 'users' and indexdef like '%UNIQUE%'") ==
         "users_boom_code_key users_email_key users_google_sub_key users_noted_email_key users_pkey "

@@ -10,34 +10,34 @@ using namespace coursegate::web_gateway::tests;
 TEST_CASE("a user is created with a generated code that is returned once and never again")
 {
     const testkit::captured_log log(log::level::trace);
-    running_gateway g;
-    const auto made = g.call("POST", "/v1/users",
+    running_gateway gateway;
+    const auto created = gateway.call("POST", "/v1/users",
         R"({"email": " Anna@Example.org ", "first_name": "Anna", "last_name": "Petrova", "stepik_user_id": 900, "locale": "uk"})");
-    REQUIRE(made.status == 201);
-    const auto id = made.at("/id");
-    const auto code = made.at("/boom_code");
+    REQUIRE(created.status == 201);
+    const auto id = created.at("/id");
+    const auto code = created.at("/boom_code");
     CHECK(code.size() == 9);
-    CHECK(made.at("/email") == "Anna@Example.org");
-    CHECK(made.at("/locale") == "uk");
-    CHECK(made.at("/role") == "student");
-    CHECK(made.at("/boom_code_version") == "1");
+    CHECK(created.at("/email") == "Anna@Example.org");
+    CHECK(created.at("/locale") == "uk");
+    CHECK(created.at("/role") == "student");
+    CHECK(created.at("/boom_code_version") == "1");
 
-    const auto found = g.call("GET", "/v1/users/" + id);
+    const auto found = gateway.call("GET", "/v1/users/" + id);
     CHECK(found.status == 200);
     CHECK_FALSE(found.has("/boom_code"));
     CHECK(found.at("/has_boom_code") == "true");
     CHECK(found.at("/stepik_user_id") == "900");
 
     // At rest it is an HMAC for this row.
-    CHECK(g.query_value("select encode(initial_code_hmac, 'hex') from accounts.users") ==
-          base::to_hex(g.keys().hmac("first_code", id + "/" + code)));
-    CHECK(g.database_snapshot().find(code) == std::string::npos);
+    CHECK(gateway.query_value("select encode(initial_code_hmac, 'hex') from accounts.users") ==
+          base::to_hex(gateway.keys().hmac("first_code", id + "/" + code)));
+    CHECK(gateway.database_snapshot().find(code) == std::string::npos);
     CHECK_FALSE(log.has(code));
 
-    const auto event = g.last_event("account_linked");
+    const auto event = gateway.last_event("account_linked");
     CHECK(event.at("/subject") == "user/" + id);
     CHECK(event.at("/data") == R"({"stepik_user_id":900,"user_id":")" + id + "\"}");
-    const auto audit = g.last_audit();
+    const auto audit = gateway.last_audit();
     CHECK(audit.at("/action") == "user.create");
     CHECK(audit.at("/target") == "user/" + id);
     CHECK(audit.at("/before") == "null");
@@ -46,23 +46,25 @@ TEST_CASE("a user is created with a generated code that is returned once and nev
 
 TEST_CASE("a code that was given is kept and not returned")
 {
-    running_gateway g;
-    const auto made =
-        g.call("POST", "/v1/users", R"({"email": "a@example.org", "boom_code": "123-456-789"})");
-    REQUIRE(made.status == 201);
-    CHECK_FALSE(made.has("/boom_code"));
+    running_gateway gateway;
+    const auto created =
+        gateway.call("POST", "/v1/users", R"({"email": "a@example.org", "boom_code": "123-456-789"})");
+    REQUIRE(created.status == 201);
+    CHECK_FALSE(created.has("/boom_code"));
     CHECK(
-        g.call("POST", "/v1/users", R"({"email": "b@example.org", "boom_code": "123456789"})").status == 201);
-    CHECK_FALSE(g.last_event("account_linked").has("/data/stepik_user_id"));
+        gateway.call("POST", "/v1/users", R"({"email": "b@example.org", "boom_code": "123456789"})").status ==
+        201);
+    CHECK_FALSE(gateway.last_event("account_linked").has("/data/stepik_user_id"));
 }
 
 TEST_CASE("a bad field of a new user is rejected with its field name and changes nothing")
 {
-    running_gateway g;
-    REQUIRE(g.call("POST", "/v1/users",
-                 R"({"email": "anna@example.org", "stepik_user_id": 900, "boom_code": "123456789"})")
+    running_gateway gateway;
+    REQUIRE(gateway
+                .call("POST", "/v1/users",
+                    R"({"email": "anna@example.org", "stepik_user_id": 900, "boom_code": "123456789"})")
                 .status == 201);
-    const auto before = g.database_snapshot();
+    const auto before = gateway.database_snapshot();
     struct row
     {
         const char* field;
@@ -83,126 +85,128 @@ TEST_CASE("a bad field of a new user is rejected with its field name and changes
         {"role", R"("author")", "400 unknown_field role"},
         {"first_name", "\"" + std::string(101, 'x') + "\"", "400 invalid_value first_name"},
     };
-    for (const auto& r : rows) {
-        INFO(r.field << " " << r.value);
-        const auto body = with_member(R"({"email": "boris@example.org"})", r.field, r.value);
-        CHECK(g.call("POST", "/v1/users", body).error_summary() == r.refusal);
+    for (const auto& row : rows) {
+        INFO(row.field << " " << row.value);
+        const auto body = with_member(R"({"email": "boris@example.org"})", row.field, row.value);
+        CHECK(gateway.call("POST", "/v1/users", body).error_summary() == row.refusal);
     }
-    CHECK(g.database_snapshot() == before);
+    CHECK(gateway.database_snapshot() == before);
 }
 
 TEST_CASE("concurrent creations with the same email create one user")
 {
-    running_gateway g;
+    running_gateway gateway;
     const std::vector<std::string> four(4, "POST /v1/users");
     int created = 0;
-    for (const auto& r : g.call_concurrently(four, R"({"email": "anna@example.org"})")) {
-        created += r.status == 201 ? 1 : 0;
-        if (r.status != 201)
-            CHECK(r.error_summary() == "409 duplicate email");
+    for (const auto& response : gateway.call_concurrently(four, R"({"email": "anna@example.org"})")) {
+        created += response.status == 201 ? 1 : 0;
+        if (response.status != 201)
+            CHECK(response.error_summary() == "409 duplicate email");
     }
     CHECK(created == 1);
-    CHECK(g.count_rows("accounts.users") == 1);
-    CHECK(g.count_events("account_linked") == 1);
+    CHECK(gateway.count_rows("accounts.users") == 1);
+    CHECK(gateway.count_events("account_linked") == 1);
 }
 
 TEST_CASE("a user is changed field by field")
 {
-    running_gateway g;
-    const auto id = g.add_user("anna@example.org");
+    running_gateway gateway;
+    const auto id = gateway.add_user("anna@example.org");
     const auto path = "/v1/users/" + id;
     auto reply =
-        g.call("PATCH", path, R"({"email": "anna.p@example.org", "last_name": "P", "locale": "en"})");
+        gateway.call("PATCH", path, R"({"email": "anna.p@example.org", "last_name": "P", "locale": "en"})");
     CHECK(reply.status == 200);
     CHECK(reply.at("/email") == "anna.p@example.org");
     CHECK(reply.at("/locale") == "en");
-    CHECK(g.count_events("account_linked") == 2); // from the creation, and for the email
-    CHECK(g.call("PATCH", path, R"({"last_name": "Petrova"})").status == 200);
-    CHECK(g.count_events("account_linked") == 2);
+    CHECK(gateway.count_events("account_linked") == 2); // from the creation, and for the email
+    CHECK(gateway.call("PATCH", path, R"({"last_name": "Petrova"})").status == 200);
+    CHECK(gateway.count_events("account_linked") == 2);
 
     SECTION("linking and unlinking Stepik publishes an event")
     {
-        CHECK(g.call("PATCH", path, R"({"stepik_user_id": 900})").at("/stepik_user_id") == "900");
-        CHECK(g.count_events("account_linked") == 3);
-        CHECK(g.last_event("account_linked").at("/data/stepik_user_id") == "900");
-        CHECK(g.call("PATCH", path, R"({"stepik_user_id": null})").at("/stepik_user_id") == "null");
-        CHECK(g.count_events("account_linked") == 4);
+        CHECK(gateway.call("PATCH", path, R"({"stepik_user_id": 900})").at("/stepik_user_id") == "900");
+        CHECK(gateway.count_events("account_linked") == 3);
+        CHECK(gateway.last_event("account_linked").at("/data/stepik_user_id") == "900");
+        CHECK(gateway.call("PATCH", path, R"({"stepik_user_id": null})").at("/stepik_user_id") == "null");
+        CHECK(gateway.count_events("account_linked") == 4);
     }
     SECTION("the Telegram ID can be set and cleared, and must be unique")
     {
-        CHECK(g.call("PATCH", path, R"({"telegram_id": 77})").at("/telegram_id") == "77");
-        const auto other = "/v1/users/" + g.add_user("boris@example.org");
-        CHECK(
-            g.call("PATCH", other, R"({"telegram_id": 77})").error_summary() == "409 duplicate telegram_id");
-        CHECK(g.call("PATCH", path, R"({"telegram_id": null})").at("/telegram_id") == "null");
+        CHECK(gateway.call("PATCH", path, R"({"telegram_id": 77})").at("/telegram_id") == "77");
+        const auto other = "/v1/users/" + gateway.add_user("boris@example.org");
+        CHECK(gateway.call("PATCH", other, R"({"telegram_id": 77})").error_summary() ==
+              "409 duplicate telegram_id");
+        CHECK(gateway.call("PATCH", path, R"({"telegram_id": null})").at("/telegram_id") == "null");
     }
     SECTION("the same again leaves no trace")
     {
-        const auto before = g.database_snapshot();
-        CHECK(g.call("PATCH", path, R"({"email": "anna.p@example.org", "locale": "en"})").status == 200);
-        CHECK(g.database_snapshot() == before);
+        const auto before = gateway.database_snapshot();
+        CHECK(
+            gateway.call("PATCH", path, R"({"email": "anna.p@example.org", "locale": "en"})").status == 200);
+        CHECK(gateway.database_snapshot() == before);
     }
     SECTION("one's own email in another case is no duplicate")
     {
-        CHECK(
-            g.call("PATCH", path, R"({"email": "Anna.P@example.org"})").at("/email") == "Anna.P@example.org");
+        CHECK(gateway.call("PATCH", path, R"({"email": "Anna.P@example.org"})").at("/email") ==
+              "Anna.P@example.org");
     }
 }
 
 TEST_CASE("a bad change of a user is rejected with its field name and changes nothing")
 {
-    running_gateway g;
-    g.add_user("boris@example.org", 901);
-    const auto path = "/v1/users/" + g.add_user("anna@example.org");
-    const auto before = g.database_snapshot();
-    CHECK(
-        g.call("PATCH", path, R"({"email": "BORIS@example.org"})").error_summary() == "409 duplicate email");
-    CHECK(g.call("PATCH", path, R"({"stepik_user_id": 901})").error_summary() ==
+    running_gateway gateway;
+    gateway.add_user("boris@example.org", 901);
+    const auto path = "/v1/users/" + gateway.add_user("anna@example.org");
+    const auto before = gateway.database_snapshot();
+    CHECK(gateway.call("PATCH", path, R"({"email": "BORIS@example.org"})").error_summary() ==
+          "409 duplicate email");
+    CHECK(gateway.call("PATCH", path, R"({"stepik_user_id": 901})").error_summary() ==
           "409 duplicate stepik_user_id");
-    CHECK(g.call("PATCH", path, R"({"stepik_user_id": -1})").error_summary() ==
+    CHECK(gateway.call("PATCH", path, R"({"stepik_user_id": -1})").error_summary() ==
           "400 invalid_value stepik_user_id");
-    CHECK(g.call("PATCH", path, R"({"first_name": 1})").error_summary() == "400 wrong_type first_name");
-    CHECK(g.call("PATCH", path, R"({"locale": "xx"})").error_summary() == "400 invalid_value locale");
-    CHECK(g.call("PATCH", path, R"({"reason": "", "locale": "en"})").error_summary() ==
+    CHECK(gateway.call("PATCH", path, R"({"first_name": 1})").error_summary() == "400 wrong_type first_name");
+    CHECK(gateway.call("PATCH", path, R"({"locale": "xx"})").error_summary() == "400 invalid_value locale");
+    CHECK(gateway.call("PATCH", path, R"({"reason": "", "locale": "en"})").error_summary() ==
           "400 invalid_value reason");
-    CHECK(g.call("PATCH", path, R"({"boom_code": "123456789"})").error_summary() ==
+    CHECK(gateway.call("PATCH", path, R"({"boom_code": "123456789"})").error_summary() ==
           "400 unknown_field boom_code");
-    CHECK(g.call("PATCH", path, "{}").error_summary() == "400 missing_field email");
-    CHECK(g.call("PATCH", "/v1/users/5", R"({"locale": "en"})").error_summary() == "400 invalid_value id");
+    CHECK(gateway.call("PATCH", path, "{}").error_summary() == "400 missing_field email");
+    CHECK(gateway.call("PATCH", "/v1/users/5", R"({"locale": "en"})").error_summary() ==
+          "400 invalid_value id");
     const auto nobody = "/v1/users/" + base::to_string(base::new_uuid());
-    CHECK(g.call("PATCH", nobody, R"({"locale": "en"})").error_summary() == "404 user_not_found id");
-    CHECK(g.call("GET", nobody).error_summary() == "404 user_not_found id");
-    CHECK(g.call("POST", nobody + "/rotate-code").error_summary() == "404 user_not_found id");
-    CHECK(g.database_snapshot() == before);
+    CHECK(gateway.call("PATCH", nobody, R"({"locale": "en"})").error_summary() == "404 user_not_found id");
+    CHECK(gateway.call("GET", nobody).error_summary() == "404 user_not_found id");
+    CHECK(gateway.call("POST", nobody + "/rotate-code").error_summary() == "404 user_not_found id");
+    CHECK(gateway.database_snapshot() == before);
 }
 
 TEST_CASE("a rotated code is returned once, and announced")
 {
-    running_gateway g;
-    const auto made = g.call("POST", "/v1/users", R"({"email": "anna@example.org"})");
-    const auto id = made.at("/id");
+    running_gateway gateway;
+    const auto created = gateway.call("POST", "/v1/users", R"({"email": "anna@example.org"})");
+    const auto id = created.at("/id");
     const auto rotated =
-        g.call("POST", "/v1/users/" + id + "/rotate-code", R"({"reason": "seen in a chat"})");
+        gateway.call("POST", "/v1/users/" + id + "/rotate-code", R"({"reason": "seen in a chat"})");
     REQUIRE(rotated.status == 200);
     const auto code = rotated.at("/boom_code");
-    CHECK(code != made.at("/boom_code"));
+    CHECK(code != created.at("/boom_code"));
     CHECK(rotated.at("/boom_code_version") == "2");
-    CHECK(g.query_value("select boom_code_version from accounts.v_users") == "2");
-    CHECK(g.last_event("boom_code_rotated").at("/data") == R"({"user_id":")" + id + "\"}");
-    CHECK(g.last_audit().at("/action") == "user.rotate_code");
-    CHECK(g.last_audit().at("/reason") == "seen in a chat");
-    CHECK(g.database_snapshot().find(code) == std::string::npos);
-    CHECK(g.call("POST", "/v1/users/" + id + "/rotate-code").status == 200); // a body is not needed
+    CHECK(gateway.query_value("select boom_code_version from accounts.v_users") == "2");
+    CHECK(gateway.last_event("boom_code_rotated").at("/data") == R"({"user_id":")" + id + "\"}");
+    CHECK(gateway.last_audit().at("/action") == "user.rotate_code");
+    CHECK(gateway.last_audit().at("/reason") == "seen in a chat");
+    CHECK(gateway.database_snapshot().find(code) == std::string::npos);
+    CHECK(gateway.call("POST", "/v1/users/" + id + "/rotate-code").status == 200); // a body is not needed
 }
 
 TEST_CASE("users are found by email, Stepik ID and search text")
 {
-    running_gateway g;
-    const auto anna = g.add_user("Anna@example.org", 900);
-    const auto boris = g.add_user("boris_x@example.org", 901);
-    g.call("PATCH", "/v1/users/" + boris, R"({"first_name": "Борис", "last_name": "100%"})");
+    running_gateway gateway;
+    const auto anna = gateway.add_user("Anna@example.org", 900);
+    const auto boris = gateway.add_user("boris_x@example.org", 901);
+    gateway.call("PATCH", "/v1/users/" + boris, R"({"first_name": "Борис", "last_name": "100%"})");
     const auto ids = [&](const std::string& query) {
-        const auto reply = g.call("GET", "/v1/users" + query);
+        const auto reply = gateway.call("GET", "/v1/users" + query);
         REQUIRE(reply.status == 200);
         return reply.pluck("/users", "id");
     };
@@ -220,19 +224,20 @@ TEST_CASE("users are found by email, Stepik ID and search text")
 
 TEST_CASE("the user list is paginated")
 {
-    running_gateway g;
+    running_gateway gateway;
     std::vector<std::string> all;
     for (int i = 0; i < 5; ++i) {
         const auto id = base::to_string(base::new_uuid());
         all.push_back(id);
-        g.sql("insert into accounts.users (id, email) values ('" + id + "', 'u" + std::to_string(i) +
-              "@example.org')");
+        gateway.sql("insert into accounts.users (id, email) values ('" + id + "', 'u" + std::to_string(i) +
+                    "@example.org')");
     }
     std::sort(all.rbegin(), all.rend());
     std::vector<std::string> seen;
     std::string cursor;
     for (int pages = 1;; ++pages) {
-        const auto reply = g.call("GET", "/v1/users?limit=2" + (cursor.empty() ? "" : "&cursor=" + cursor));
+        const auto reply =
+            gateway.call("GET", "/v1/users?limit=2" + (cursor.empty() ? "" : "&cursor=" + cursor));
         for (const auto& id : reply.pluck("/users", "id"))
             seen.push_back(id);
         if (reply.at("/next_cursor") == "null") {
@@ -242,10 +247,11 @@ TEST_CASE("the user list is paginated")
         cursor = reply.at("/next_cursor");
     }
     CHECK(seen == all);
-    CHECK(g.call("GET", "/v1/users?limit=0").error_summary() == "400 invalid_value limit");
-    CHECK(g.call("GET", "/v1/users?limit=501").error_summary() == "400 invalid_value limit");
-    CHECK(g.call("GET", "/v1/users?limit=two").error_summary() == "400 invalid_value limit");
-    CHECK(g.call("GET", "/v1/users?cursor=xyz").error_summary() == "400 invalid_value cursor");
-    CHECK(g.call("GET", "/v1/users?email=x").error_summary() == "400 invalid_value email");
-    CHECK(g.call("GET", "/v1/users?stepik_user_id=x").error_summary() == "400 invalid_value stepik_user_id");
+    CHECK(gateway.call("GET", "/v1/users?limit=0").error_summary() == "400 invalid_value limit");
+    CHECK(gateway.call("GET", "/v1/users?limit=501").error_summary() == "400 invalid_value limit");
+    CHECK(gateway.call("GET", "/v1/users?limit=two").error_summary() == "400 invalid_value limit");
+    CHECK(gateway.call("GET", "/v1/users?cursor=xyz").error_summary() == "400 invalid_value cursor");
+    CHECK(gateway.call("GET", "/v1/users?email=x").error_summary() == "400 invalid_value email");
+    CHECK(gateway.call("GET", "/v1/users?stepik_user_id=x").error_summary() ==
+          "400 invalid_value stepik_user_id");
 }

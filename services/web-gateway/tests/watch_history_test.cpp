@@ -53,37 +53,37 @@ TEST_CASE("an hour of watching is an hour, whichever reports get lost, come twic
                 std::swap(arrived[i - 1], arrived[i]);
                 arrived[i].at = std::max(arrived[i].at, arrived[i - 1].at);
             }
-        watched_part whole;
-        whole.played = 100; // from another day
-        playback_session one;
+        watched_part total;
+        total.played = 100; // from another day
+        playback_session session;
         for (const auto& a : arrived) {
-            one.elapsed = a.at;
-            apply_heartbeat(whole, one, a.beat);
+            session.elapsed = a.at;
+            apply_heartbeat(total, session, a.beat);
         }
-        CHECK(std::abs(whole.played - 3700) <= heartbeat_seconds);
+        CHECK(std::abs(total.played - 3700) <= heartbeat_seconds);
     }
 }
 
 TEST_CASE("watched time cannot exceed elapsed time")
 {
-    watched_part whole;
-    playback_session one{0, 60};
-    CHECK(apply_heartbeat(whole, one, {1'000'000, 30, 600}));
-    CHECK(whole.played <= 75);
-    CHECK_FALSE(apply_heartbeat(whole, one, {1'000'000, 30, 600}));
+    watched_part total;
+    playback_session session{0, 60};
+    CHECK(apply_heartbeat(total, session, {1'000'000, 30, 600}));
+    CHECK(total.played <= 75);
+    CHECK_FALSE(apply_heartbeat(total, session, {1'000'000, 30, 600}));
 }
 
 TEST_CASE("a video resumes at its position, and counts as finished from the outro on")
 {
-    watched_part whole{200, 190, false};
-    playback_session one{0, 1000};
-    CHECK_FALSE(apply_heartbeat(whole, one, {0, 0, 600})); // a player that has just been opened
-    CHECK(whole.position == 190);
-    apply_heartbeat(whole, one, {20, 210, 600});
-    CHECK((whole.position == 210 && !whole.to_the_end));
-    apply_heartbeat(whole, one, {40, 571, 600});
-    CHECK((whole.to_the_end && resume_position(whole, 600) == 0));
-    apply_heartbeat(whole, one, {60, 84, 600}); // once more
-    CHECK((whole.to_the_end && resume_position(whole, 601) == 84));
-    CHECK(resume_position(whole, 450) == 0); // another recording
+    watched_part total{200, 190, false};
+    playback_session session{0, 1000};
+    CHECK_FALSE(apply_heartbeat(total, session, {0, 0, 600})); // a player that has just been opened
+    CHECK(total.position == 190);
+    apply_heartbeat(total, session, {20, 210, 600});
+    CHECK((total.position == 210 && !total.to_the_end));
+    apply_heartbeat(total, session, {40, 571, 600});
+    CHECK((total.to_the_end && resume_position(total, 600) == 0));
+    apply_heartbeat(total, session, {60, 84, 600}); // once more
+    CHECK((total.to_the_end && resume_position(total, 601) == 84));
+    CHECK(resume_position(total, 450) == 0); // another recording
 }

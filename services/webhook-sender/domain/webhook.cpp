@@ -25,11 +25,11 @@ std::string validate_webhook_url(std::string_view text, const std::string& field
 {
     auto url = validate_line(text, field, max_url_length, 1);
     if (!url.starts_with("https://") && !(allow_private && url.starts_with("http://")))
-        throw site::validation_error(field, texts::say("The URL must start with https://."));
+        throw site::validation_error(field, texts::msg("The URL must start with https://."));
     if (!input::is_safe_link(url) || url.find('#') != url.npos ||
         !std::all_of(url.begin(), url.end(), [](char c) { return c > 0x20 && c < 0x7F; }))
         throw site::validation_error(
-            field, texts::say("Enter a valid URL, such as https://example.org/hooks/coursegate."));
+            field, texts::msg("Enter a valid URL, such as https://example.org/hooks/coursegate."));
     return url;
 }
 
@@ -71,13 +71,14 @@ std::set<std::string> learning_preset()
     return {"student_enrolled", "student_left", "lesson_passed", "grant_issued"};
 }
 
-bool owner_rights::has_permission(right needed, const std::optional<std::int64_t>& course_id) const
+bool owner_rights::has_permission(right required_right, const std::optional<std::int64_t>& course_id) const
 {
     if (course_id ? by_role.can_edit(*course_id) : by_role.can_edit_any())
         return true;
     return std::ranges::any_of(teams, [&](const auto& team) {
-        const auto& [id, held] = team;
-        return course_id.value_or(id) == id && held.contains(right::exports) && held.contains(needed);
+        const auto& [id, permissions] = team;
+        return course_id.value_or(id) == id && permissions.contains(right::exports) &&
+               permissions.contains(required_right);
     });
 }
 
@@ -104,7 +105,7 @@ std::string webhook_signature(
 }
 
 std::optional<base::time_point> next_attempt_time(
-    int attempt_count, base::time_point first, base::time_point now, std::chrono::milliseconds asked_for)
+    int attempt_count, base::time_point first, base::time_point now, std::chrono::milliseconds retry_after)
 {
     const auto end = first + webhook_retry_period;
     if (now >= end)
@@ -113,14 +114,14 @@ std::optional<base::time_point> next_attempt_time(
     std::chrono::milliseconds pause{0};
     for (int n = 0; n < std::min(attempt_count, 20); ++n) // the delay stops growing before that
         pause = steps.next();
-    return std::min(now + std::max(pause, asked_for), end);
+    return std::min(now + std::max(pause, retry_after), end);
 }
 
 std::string truncate_response(std::string body)
 {
     body.resize(std::min(body.size(), max_stored_response_bytes));
     // The cut may have split a UTF-8 character.
-    for (int cut = 0; cut < 4 && !body.empty() && !is_utf8(body); ++cut)
+    for (int bytes_removed = 0; bytes_removed < 4 && !body.empty() && !is_utf8(body); ++bytes_removed)
         body.pop_back();
     return is_utf8(body) && body.find('\0') == body.npos ? body : std::string();
 }

@@ -108,8 +108,8 @@ struct owner_rights
     staff_rights by_role;
     team_rights teams{};
 
-    // Whether the owner has `needed` and `exports` in the course; without a course, in any.
-    bool has_permission(right needed, const std::optional<std::int64_t>& course_id) const;
+    // Whether the owner has `required_right` and `exports` in the course; without a course, in any.
+    bool has_permission(right required_right, const std::optional<std::int64_t>& course_id) const;
 };
 
 // Whether the webhook gets such an event, given its owner's current permissions.
@@ -132,10 +132,10 @@ inline constexpr std::chrono::hours old_secret_ttl{24}; // how long a replaced s
 inline constexpr std::chrono::hours webhook_retry_period{72};
 
 // The time of the next attempt after `attempt_count` failed attempts, the first of them at `first`. The delay grows from
-// seconds to hours, and is at least `asked_for` (Retry-After), but the last attempt comes three days after `first`.
+// seconds to hours, and is at least `retry_after` (Retry-After), but the last attempt comes three days after `first`.
 // Nothing: the delivery is given up.
 std::optional<base::time_point> next_attempt_time(int attempt_count, base::time_point first,
-    base::time_point now, std::chrono::milliseconds asked_for = std::chrono::milliseconds(0));
+    base::time_point now, std::chrono::milliseconds retry_after = std::chrono::milliseconds(0));
 
 // ---- The receiver's response ----
 

@@ -67,41 +67,41 @@ http::client_request build_request(const due_webhook& webhook, const due_deliver
     return out;
 }
 
-delivery_attempt outcome_of(const due_delivery& delivery, base::result<http::client_response> answered)
+delivery_attempt outcome_of(const due_delivery& delivery, base::result<http::client_response> response)
 {
     delivery_attempt out;
-    std::chrono::milliseconds asked_for{0};
-    if (answered.has_value()) {
-        out.response_status = answered->status;
+    std::chrono::milliseconds retry_after{0};
+    if (response.has_value()) {
+        out.response_status = response->status;
         if (!delivery.has_contacts) // a response may repeat them
-            out.response_body = truncate_response(std::move(answered->body));
-        out.is_delivered = answered->status / 100 == 2;
-        out.is_gone = answered->status == 410;
-        asked_for = answered->retry_after().value_or(asked_for);
+            out.response_body = truncate_response(std::move(response->body));
+        out.is_delivered = response->status / 100 == 2;
+        out.is_gone = response->status == 410;
+        retry_after = response->retry_after().value_or(retry_after);
     }
     else
-        out.problem = answered.error().detail;
+        out.problem = response.error().detail;
     if (!out.is_delivered && !out.is_gone)
         out.next_attempt_at =
-            next_attempt_time(delivery.attempt_count, delivery.first_attempt_at, base::now(), asked_for);
+            next_attempt_time(delivery.attempt_count, delivery.first_attempt_at, base::now(), retry_after);
     return out;
 }
 
 void record_attempt_metric(const delivery_attempt& attempt)
 {
-    const auto* how = attempt.is_delivered      ? "delivered"
-                      : attempt.is_gone         ? "gone"
-                      : attempt.next_attempt_at ? "failed"
-                                                : "abandoned";
+    const auto* outcome = attempt.is_delivered      ? "delivered"
+                          : attempt.is_gone         ? "gone"
+                          : attempt.next_attempt_at ? "failed"
+                                                    : "abandoned";
     metrics::get_counter(
-        "coursegate_webhook_attempts_total", "Webhook delivery attempts, by outcome", {{"outcome", how}})
+        "coursegate_webhook_attempts_total", "Webhook delivery attempts, by outcome", {{"outcome", outcome}})
         .increment();
 }
 
 } // namespace
 
 sender::sender(async::executor ex, db::pool& db, const base::keyring& keys, bool allow_private)
-    : db_(db), keys_(keys), web_(ex, safe_client_settings(allow_private)), tries_(ex),
+    : db_(db), keys_(keys), web_(ex, safe_client_settings(allow_private)), attempts_(ex),
       loop_(ex, "webhooks", [this] { return run_once(); })
 {
     for (const auto& condition : {log_has_new_events, delivery_is_due, member_has_left})
@@ -113,7 +113,7 @@ sender::~sender() = default;
 async::task<void> sender::stop()
 {
     co_await loop_.stop();
-    co_await tries_.close(false);
+    co_await attempts_.close(false);
 }
 
 async::task<std::chrono::microseconds> sender::run_once()
@@ -130,18 +130,18 @@ async::task<std::chrono::microseconds> sender::run_once()
 async::task<void> sender::delete_orphaned_webhooks()
 {
     const auto now = std::chrono::steady_clock::now();
-    if (now - dropped_at_ < orphan_check_interval)
+    if (now - orphans_deleted_at_ < orphan_check_interval)
         co_return;
-    dropped_at_ = now;
+    orphans_deleted_at_ = now;
     co_await db_.transact(delete_webhooks_of_former_members);
 }
 
 async::task<bool> sender::enqueue_new_events()
 {
     bool unsettled = false;
-    bool more = true;
-    while (more && !loop_.is_stopping()) {
-        more = co_await db_.transact([&](db::transaction& tx) {
+    bool has_more = true;
+    while (has_more && !loop_.is_stopping()) {
+        has_more = co_await db_.transact([&](db::transaction& tx) {
             const auto from = load_log_cursor(tx);
             const auto page = read_log(tx, from, page_rows);
             unsettled = page.more_unsettled;
@@ -156,20 +156,20 @@ async::task<bool> sender::enqueue_new_events()
 
 async::task<void> sender::send_due_deliveries()
 {
-    while (!loop_.is_stopping() && tries_.running() < max_concurrent_requests) {
-        auto taken =
+    while (!loop_.is_stopping() && attempts_.running() < max_concurrent_requests) {
+        auto leased_webhook =
             co_await db_.transact([&](db::transaction& tx) { return lease_due_deliveries(tx, keys_); });
-        if (!taken || taken->deliveries.empty())
+        if (!leased_webhook || leased_webhook->deliveries.empty())
             co_return;
-        const auto w = std::make_shared<const due_webhook>(std::move(*taken));
+        const auto w = std::make_shared<const due_webhook>(std::move(*leased_webhook));
         for (const auto& d : w->deliveries)
-            tries_.spawn("webhooks.deliver", [this, w, &d] { return deliver(w, d); });
+            attempts_.spawn("webhooks.deliver", [this, w, &d] { return deliver(w, d); });
     }
 }
 
 async::task<void> sender::deliver(std::shared_ptr<const due_webhook> webhook, const due_delivery& delivery)
 {
-    const auto began = std::chrono::steady_clock::now();
+    const auto started_at = std::chrono::steady_clock::now();
     delivery_attempt attempt;
     // The owner may have lost the role since the event happened.
     if (webhook->secrets.empty()) {
@@ -178,13 +178,13 @@ async::task<void> sender::deliver(std::shared_ptr<const due_webhook> webhook, co
     }
     else if (webhook->owner.has_permission(permission_for_event_type(delivery.type), delivery.course_id)) {
         auto request = build_request(*webhook, delivery);
-        auto answered = co_await web_.send(std::move(request));
-        attempt = outcome_of(delivery, std::move(answered));
+        auto response = co_await web_.send(std::move(request));
+        attempt = outcome_of(delivery, std::move(response));
     }
     else
         attempt.problem = "The webhook owner no longer has permission to receive this event.";
-    attempt.took =
-        std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
+    attempt.duration =
+        std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::steady_clock::now() - started_at);
     record_attempt_metric(attempt);
     try {
         co_await db_.transact([&](db::transaction& tx) { record_attempt(tx, *webhook, delivery, attempt); });

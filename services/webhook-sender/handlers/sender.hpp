@@ -44,8 +44,8 @@ private:
     db::pool& db_;
     const base::keyring& keys_;
     http::client web_;
-    async::task_group tries_;
-    std::chrono::steady_clock::time_point measured_at_{}, dropped_at_{};
+    async::task_group attempts_;
+    std::chrono::steady_clock::time_point measured_at_{}, orphans_deleted_at_{};
     bool has_backlog_ = false; // as last measured
     async::loop loop_;
 };

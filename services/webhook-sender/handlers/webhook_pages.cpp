@@ -31,11 +31,11 @@ struct preset
     const char* field;
     std::string_view name, help;
     std::set<std::string> (*types)();
-    right needs;
+    right required_right;
 };
 constexpr preset presets[] = {
-    {"sales", say("Sales"), say("an order was paid or refunded"), sales_preset, right::sales},
-    {"learning", say("Learning"), say("a student enrolled, left, passed a lesson or unlocked a video"),
+    {"sales", msg("Sales"), msg("an order was paid or refunded"), sales_preset, right::sales},
+    {"learning", msg("Learning"), msg("a student enrolled, left, passed a lesson or unlocked a video"),
         learning_preset, right::students},
 };
 
@@ -48,13 +48,13 @@ std::string_view state_label(webhook_state state)
 {
     switch (state) {
     case webhook_state::active:
-        return say("active");
+        return msg("active");
     case webhook_state::paused:
-        return say("paused");
+        return msg("paused");
     case webhook_state::off:
         break;
     }
-    return say("disabled");
+    return msg("disabled");
 }
 
 struct badge
@@ -66,19 +66,19 @@ badge badge_of(delivery_state state)
 {
     switch (state) {
     case delivery_state::waiting:
-        return {say("pending"), "moving"};
+        return {msg("pending"), "moving"};
     case delivery_state::delivered:
-        return {say("delivered"), "open"};
+        return {msg("delivered"), "open"};
     case delivery_state::abandoned:
         break;
     }
-    return {say("delivery failed"), "bad"};
+    return {msg("delivery failed"), "bad"};
 }
 
 // Staff with read-only access have no webhooks.
-void require_webhook_access(const visitor& who)
+void require_webhook_access(const visitor& viewer)
 {
-    if (!rights_of(who).can_edit_any())
+    if (!rights_of(viewer).can_edit_any())
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Only authors and admins can manage webhooks.");
 }
@@ -99,11 +99,11 @@ webhook_settings parse_webhook_form(form& form)
     return out;
 }
 
-webhook_settings validate_settings(const context& ctx, webhook_settings entered)
+webhook_settings validate_settings(const context& ctx, webhook_settings settings)
 {
-    entered.url = validate_webhook_url(entered.url, "url", ctx.allow_private);
-    entered.types = validate_webhook_types(std::move(entered.types), "types");
-    return entered;
+    settings.url = validate_webhook_url(settings.url, "url", ctx.allow_private);
+    settings.types = validate_webhook_types(std::move(settings.types), "types");
+    return settings;
 }
 
 bool is_event_type_published(std::string_view type)
@@ -115,15 +115,15 @@ bool is_event_type_published(std::string_view type)
 }
 
 // The fields of the form, filled with `now`.
-nlohmann::json form_data(const page_translator& tr, const visitor& who,
+nlohmann::json form_data(const page_translator& tr, const visitor& viewer,
     const std::vector<course_title>& courses, const webhook_settings& now)
 {
     nlohmann::json out;
     out["url"] = now.url;
     out["includes_contact_details"] = now.includes_contact_details;
-    const auto may = rights_as_owner(who);
+    const auto rights = rights_as_owner(viewer);
     for (const auto& course : courses)
-        if (may.has_permission(right::exports, course.course_id))
+        if (rights.has_permission(right::exports, course.course_id))
             out["courses"].push_back({{"value", course.course_id}, {"text", course.title},
                 {"chosen", now.course_id == course.course_id}});
     // The events of a disabled module are shown only if the webhook has them, so that saving does not drop them.
@@ -136,13 +136,14 @@ nlohmann::json form_data(const page_translator& tr, const visitor& who,
         const bool is_checked = std::ranges::includes(now.types, types);
         if (is_checked)
             std::erase_if(single, [&](const std::string& type) { return types.contains(type); });
-        if (may.has_permission(preset.needs, std::nullopt) && std::ranges::all_of(types, is_offered))
+        if (rights.has_permission(preset.required_right, std::nullopt) &&
+            std::ranges::all_of(types, is_offered))
             out["presets"].push_back({{"field", preset.field}, {"name", tr.text(preset.name)},
                 {"help", tr.text(preset.help)}, {"ticked", is_checked}});
     }
     out["singles_open"] = !single.empty() || !out.contains("presets");
     for (const auto type : webhook_types)
-        if (may.has_permission(permission_for_event_type(type), std::nullopt) && is_offered(type))
+        if (rights.has_permission(permission_for_event_type(type), std::nullopt) && is_offered(type))
             out["types"].push_back({{"type", type}, {"text", tr.text(events::title_of(type))},
                 {"ticked", single.contains(std::string(type))}});
     return out;
@@ -152,48 +153,48 @@ std::string webhook_course_label(
     const page_translator& tr, const std::vector<course_title>& courses, const webhook& webhook)
 {
     if (!webhook.settings.course_id)
-        return tr.text(say("All courses"));
+        return tr.text(msg("All courses"));
     return find_course_title(courses, *webhook.settings.course_id);
 }
 
-http::response render_page(const context& ctx, const visitor& who, std::string_view page,
+http::response render_page(const context& ctx, const visitor& viewer, std::string_view page,
     const nlohmann::json& data, int status = 200)
 {
-    auto part = ctx.pages.render_content(page, data, reader_of(who));
+    auto part = ctx.pages.render_content(page, data, reader_of(viewer));
     part.is_wide = true;
     return to_response(part, status);
 }
 
-async::task<http::response> render_webhook_list(
-    const context& ctx, const visitor& who, webhook_settings entered, std::string done, std::string error)
+async::task<http::response> render_webhook_list(const context& ctx, const visitor& viewer,
+    webhook_settings settings, std::string confirmation, std::string error)
 {
     std::vector<course_title> courses;
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         courses = course_titles(tx);
-        return webhooks_of(tx, who, std::nullopt, max_shown);
+        return webhooks_of(tx, viewer, std::nullopt, max_shown);
     });
-    const page_translator tr(ctx.pages, who);
-    auto data = form_data(tr, who, courses, entered);
+    const page_translator tr(ctx.pages, viewer);
+    auto data = form_data(tr, viewer, courses, settings);
     for (const auto& webhook : found) {
         data["webhooks"].push_back({{"path", webhook_path(webhook.webhook_id)},
             {"address", webhook.settings.url}, {"course_title", webhook_course_label(tr, courses, webhook)},
             {"state_label", tr.text(state_label(webhook.state))},
             {"fails", webhook.state == webhook_state::active && webhook.failing_since},
             {"is_active", webhook.state == webhook_state::active},
-            {"owner", webhook.owner.empty() ? tr.text(say("Site administrator")) : webhook.owner}});
+            {"owner", webhook.owner.empty() ? tr.text(msg("Site administrator")) : webhook.owner}});
     }
     data["none"] = found.empty();
     data["form_first"] = found.empty() || !error.empty();
-    data["of_others"] = rights_of(who).changes_all;
+    data["of_others"] = rights_of(viewer).changes_all;
     data["once"] = base::to_string(base::new_uuid());
-    data["done"] = done;
+    data["done"] = confirmation;
     data["error"] = error;
-    co_return render_page(ctx, who, "webhooks", data, error.empty() ? 200 : 422);
+    co_return render_page(ctx, viewer, "webhooks", data, error.empty() ? 200 : 422);
 }
 
-http::response render_secret(const context& ctx, const visitor& who, const stored_response& made)
+http::response render_secret(const context& ctx, const visitor& viewer, const stored_response& response)
 {
-    return render_page(ctx, who, "webhook_secret", nlohmann::json::parse(made.body));
+    return render_page(ctx, viewer, "webhook_secret", nlohmann::json::parse(response.body));
 }
 
 stored_response secret_response(const base::uuid& id, const base::secret& secret)
@@ -207,28 +208,28 @@ std::string delivery_status_text(
     if (delivery.state != delivery_state::waiting)
         return tr.text(badge_of(delivery.state).label);
     if (webhook.state != webhook_state::active)
-        return tr.text(say("waiting for the webhook to be resumed"));
+        return tr.text(msg("waiting for the webhook to be resumed"));
     if (!delivery.next_attempt_at)
-        return tr.text(say("waiting for an earlier event for the same student"));
+        return tr.text(msg("waiting for an earlier event for the same student"));
     return *delivery.next_attempt_at <= base::now()
-               ? tr.text(say("retrying now"))
-               : tr.text(say("next retry {when}"), {{"when", tr.format_time(*delivery.next_attempt_at)}});
+               ? tr.text(msg("retrying now"))
+               : tr.text(msg("next retry {when}"), {{"when", tr.format_time(*delivery.next_attempt_at)}});
 }
 
 // `status` is the HTTP status, or 0 if no response came.
 std::string_view endpoint_response_text(int status)
 {
     if (status == 0)
-        return say("The endpoint could not be reached.");
+        return msg("The endpoint could not be reached.");
     if (status / 100 == 2)
-        return say("The endpoint accepted the event.");
+        return msg("The endpoint accepted the event.");
     if (status / 100 == 3)
-        return say("The endpoint redirects elsewhere. Enter the final URL.");
+        return msg("The endpoint redirects elsewhere. Enter the final URL.");
     if (status == 404 || status == 410)
-        return say("There is no endpoint at this URL.");
+        return msg("There is no endpoint at this URL.");
     if (status / 100 == 4)
-        return say("The endpoint rejected the event.");
-    return say("The endpoint had an internal error.");
+        return msg("The endpoint rejected the event.");
+    return msg("The endpoint had an internal error.");
 }
 
 nlohmann::json delivery_row_json(
@@ -239,7 +240,7 @@ nlohmann::json delivery_row_json(
     out["when"] = tr.format_time(delivery.created_at);
     out["when_exactly"] = base::to_iso8601(delivery.created_at);
     out["event_title"] =
-        tr.text(delivery.type == webhook_test_type ? say("Test event") : events::title_of(delivery.type));
+        tr.text(delivery.type == webhook_test_type ? msg("Test event") : events::title_of(delivery.type));
     out["follows"] = delivery_status_text(tr, webhook, delivery);
     out["tone"] = badge_of(delivery.state).tone;
     out["attempt_count"] = delivery.attempt_count;
@@ -256,217 +257,219 @@ nlohmann::json delivery_row_json(
 std::string problem_text(const page_translator& tr, const webhook& webhook)
 {
     if (webhook.disabled_reason == disable_reason::gone)
-        return tr.text(say("Disabled: the endpoint returned 410 Gone. New events are not queued."));
+        return tr.text(msg("Disabled: the endpoint returned 410 Gone. New events are not queued."));
     if (webhook.disabled_reason)
-        return tr.text(say("Disabled: deliveries have failed for three days. New events are not queued."));
+        return tr.text(msg("Disabled: deliveries have failed for three days. New events are not queued."));
     if (webhook.failing_since)
         return tr.text(
-            say("Deliveries have been failing since {when}. Each event is retried for three days."),
+            msg("Deliveries have been failing since {when}. Each event is retried for three days."),
             {{"when", tr.format_time(*webhook.failing_since)}});
     return {};
 }
 
-std::string confirmation_message(const page_translator& tr, const std::string& what)
+std::string confirmation_message(const page_translator& tr, const std::string& action)
 {
-    if (what == "saved")
-        return tr.text(say("Saved."));
-    if (what == "test")
-        return tr.text(say("Test event sent. The response will appear here in a few seconds."));
-    return tr.text(say("Retrying. The result will appear here in a few seconds."));
+    if (action == "saved")
+        return tr.text(msg("Saved."));
+    if (action == "test")
+        return tr.text(msg("Test event sent. The response will appear here in a few seconds."));
+    return tr.text(msg("Retrying. The result will appear here in a few seconds."));
 }
 
-async::task<http::response> render_webhook(const context& ctx, http::request& request, const visitor& who,
-    std::optional<webhook_settings> entered, std::string error)
+async::task<http::response> render_webhook(const context& ctx, http::request& request, const visitor& viewer,
+    std::optional<webhook_settings> settings, std::string error)
 {
     const auto id = path_uuid(request, "id");
     query_reader query(request);
     const auto state = query.choice<delivery_state>("state");
     const auto before = query.id("before");
-    const auto done = query.text("done");
+    const auto completed_action = query.text("done");
     query.reject_unread_fields();
     std::vector<course_title> courses;
     webhook webhook;
     auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        webhook = require_webhook(tx, who, id);
+        webhook = require_webhook(tx, viewer, id);
         courses = course_titles(tx);
         return deliveries_of(tx, id, state, before, rows_per_page + 1);
     });
-    const bool more = drop_extra_row(found, rows_per_page);
+    const bool has_more = drop_extra_row(found, rows_per_page);
 
-    const page_translator tr(ctx.pages, who);
-    auto data = form_data(tr, who, courses, entered ? *entered : webhook.settings);
+    const page_translator tr(ctx.pages, viewer);
+    auto data = form_data(tr, viewer, courses, settings ? *settings : webhook.settings);
     data["path"] = webhook_path(id);
     data["address"] = webhook.settings.url;
     data["course_title"] = webhook_course_label(tr, courses, webhook);
     data["state_label"] =
-        tr.text(webhook.state == webhook_state::active && webhook.failing_since ? say("needs attention")
+        tr.text(webhook.state == webhook_state::active && webhook.failing_since ? msg("needs attention")
                                                                                 : state_label(webhook.state));
     data["wrong"] = problem_text(tr, webhook);
     if (webhook.state == webhook_state::paused)
-        data["paused"] = tr.text(say("Paused: new events are queued and will be sent when you resume."));
+        data["paused"] = tr.text(msg("Paused: new events are queued and will be sent when you resume."));
     data["is_active"] = webhook.state == webhook_state::active;
     if (webhook.old_secret_expires_at)
-        data["old_secret"] = tr.text(say("The previous secret remains valid until {day}."),
+        data["old_secret"] = tr.text(msg("The previous secret remains valid until {day}."),
             {{"day", tr.format_day(*webhook.old_secret_expires_at)}});
     data["filters"].push_back(
-        {{"path", webhook_path(id)}, {"text", tr.text(say("All"))}, {"chosen", !state}});
-    for (const auto& known : base::enumerators<delivery_state>)
+        {{"path", webhook_path(id)}, {"text", tr.text(msg("All"))}, {"chosen", !state}});
+    for (const auto& listed_state : base::enumerators<delivery_state>)
         data["filters"].push_back(
-            {{"path", webhook_path(id) + "?state=" + std::string(base::api_name_of(known.value))},
-                {"text", tr.text(badge_of(known.value).label)}, {"chosen", state == known.value}});
-    for (const auto& one : found)
-        data["rows"].push_back(delivery_row_json(tr, webhook, one));
+            {{"path", webhook_path(id) + "?state=" + std::string(base::api_name_of(listed_state.value))},
+                {"text", tr.text(badge_of(listed_state.value).label)},
+                {"chosen", state == listed_state.value}});
+    for (const auto& delivery : found)
+        data["rows"].push_back(delivery_row_json(tr, webhook, delivery));
     data["none"] = found.empty();
     data["nothing_yet"] = found.empty() && !state && !before;
-    if (more)
+    if (has_more)
         data["older"] = webhook_path(id) + "?before=" + std::to_string(found.back().delivery_id) +
                         (state ? "&state=" + std::string(base::api_name_of(*state)) : "");
-    data["today"] = format_iso_date(base::now(), reader_of(who));
+    data["today"] = format_iso_date(base::now(), reader_of(viewer));
     data["once"] = base::to_string(base::new_uuid());
-    data["done"] = done ? confirmation_message(tr, *done) : std::string();
+    data["done"] = completed_action ? confirmation_message(tr, *completed_action) : std::string();
     data["error"] = error;
-    co_return render_page(ctx, who, "webhook", data, error.empty() ? 200 : 422);
+    co_return render_page(ctx, viewer, "webhook", data, error.empty() ? 200 : 422);
 }
 
-http::response redirect_to_webhook(const base::uuid& id, const std::string& done)
+http::response redirect_to_webhook(const base::uuid& id, const std::string& completed_action)
 {
-    return http::response::redirect(webhook_path(id) + "?done=" + done);
+    return http::response::redirect(webhook_path(id) + "?done=" + completed_action);
 }
 
-async::task<http::response> webhooks_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> webhooks_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    require_webhook_access(who);
-    webhook_settings usual;
-    usual.types = learning_preset();
-    std::string done;
+    require_webhook_access(viewer);
+    webhook_settings defaults;
+    defaults.types = learning_preset();
+    std::string confirmation;
     if (request.query.get("deleted"))
-        done = ctx.pages.text(who.language, say("Webhook deleted."));
-    co_return co_await render_webhook_list(ctx, who, usual, done, "");
+        confirmation = ctx.pages.text(viewer.language, msg("Webhook deleted."));
+    co_return co_await render_webhook_list(ctx, viewer, defaults, confirmation, "");
 }
 
 // The secret is on the page that answers, and nowhere else.
 // The webhook, its audit row and the encrypted response are one transaction. A crash before COMMIT leaves none; after
 // it the form sent again shows the same secret.
 async::task<http::response> create_webhook_form(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    require_webhook_access(who);
+    require_webhook_access(viewer);
     auto form = submitted_form(request);
-    const auto call = form_idempotency_key(who, request, form);
-    const auto entered = parse_webhook_form(form);
+    const auto call = form_idempotency_key(viewer, request, form);
+    const auto settings = parse_webhook_form(form);
     form.reject_unread_fields();
-    stored_response made;
+    stored_response response;
     new_webhook params;
     params.webhook_id = base::new_uuid();
     params.secret = generate_webhook_secret();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            params.settings = validate_settings(ctx, entered);
-            made = run_idempotent(tx, ctx.keys, call, [&] {
-                create_webhook(tx, ctx.keys, by, who, params);
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            params.settings = validate_settings(ctx, settings);
+            response = run_idempotent(tx, ctx.keys, call, [&] {
+                create_webhook(tx, ctx.keys, by, viewer, params);
                 return secret_response(params.webhook_id, params.secret);
             });
         }));
     if (!error.empty())
-        co_return co_await render_webhook_list(ctx, who, entered, "", error);
-    co_return render_secret(ctx, who, made);
+        co_return co_await render_webhook_list(ctx, viewer, settings, "", error);
+    co_return render_secret(ctx, viewer, response);
 }
 
-async::task<http::response> webhook_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> webhook_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    require_webhook_access(who);
-    co_return co_await render_webhook(ctx, request, who, std::nullopt, "");
+    require_webhook_access(viewer);
+    co_return co_await render_webhook(ctx, request, viewer, std::nullopt, "");
 }
 
 // A crash before COMMIT changes nothing; a resent form saves the same values.
 async::task<http::response> change_webhook_form(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    require_webhook_access(who);
+    require_webhook_access(viewer);
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
-    const auto entered = parse_webhook_form(f);
+    const auto settings = parse_webhook_form(f);
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto params = validate_settings(ctx, entered);
-            change_webhook(tx, by, who, id,
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto params = validate_settings(ctx, settings);
+            change_webhook(tx, by, viewer, id,
                 {.url = params.url,
                     .types = params.types,
                     .course_id = params.course_id,
                     .includes_contact_details = params.includes_contact_details});
         }));
     if (!error.empty())
-        co_return co_await render_webhook(ctx, request, who, entered, error);
+        co_return co_await render_webhook(ctx, request, viewer, settings, error);
     co_return redirect_to_webhook(id, "saved");
 }
 
 // Crashes and resent forms: as in change_webhook_form, except that a test that is requested twice is sent
 // twice.
 async::task<http::response> webhook_command_form(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    require_webhook_access(who);
+    require_webhook_access(viewer);
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
-    const auto what = site::validate_one_of(f.text("what"), "what", {"pause", "resume", "test", "delete"});
+    const auto action =
+        site::validate_one_of(f.text("command"), "command", {"pause", "resume", "test", "delete"});
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    const webhook_changes changes{.state = what == "pause" ? webhook_state::paused : webhook_state::active};
+    const auto by = viewer.as_actor(request);
+    const webhook_changes changes{.state = action == "pause" ? webhook_state::paused : webhook_state::active};
     co_await ctx.db.transact([&](db::transaction& tx) {
-        if (what == "delete")
-            delete_webhook(tx, by, who, id);
-        else if (what == "test")
-            send_test_event(tx, by, require_webhook(tx, who, id));
+        if (action == "delete")
+            delete_webhook(tx, by, viewer, id);
+        else if (action == "test")
+            send_test_event(tx, by, require_webhook(tx, viewer, id));
         else
-            change_webhook(tx, by, who, id, changes);
+            change_webhook(tx, by, viewer, id, changes);
     });
-    if (what == "delete")
+    if (action == "delete")
         co_return http::response::redirect(std::string(section) + "?deleted=1");
-    co_return redirect_to_webhook(id, what == "test" ? "test" : "saved");
+    co_return redirect_to_webhook(id, action == "test" ? "test" : "saved");
 }
 
 // Crashes and resent forms: as in create_webhook_form.
 async::task<http::response> rotate_webhook_secret_form(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    require_webhook_access(who);
+    require_webhook_access(viewer);
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
-    const auto call = form_idempotency_key(who, request, f);
+    const auto call = form_idempotency_key(viewer, request, f);
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto secret = generate_webhook_secret();
-    const auto made = co_await ctx.db.transact([&](db::transaction& tx) {
+    const auto response = co_await ctx.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, ctx.keys, call, [&] {
-            replace_webhook_secret(tx, ctx.keys, by, who, id, secret);
+            replace_webhook_secret(tx, ctx.keys, by, viewer, id, secret);
             return secret_response(id, secret);
         });
     });
-    co_return render_secret(ctx, who, made);
+    co_return render_secret(ctx, viewer, response);
 }
 
 // A crash before COMMIT resends nothing. An event that is requested twice before it goes out is sent once.
-async::task<http::response> resend_form(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> resend_form(const context& ctx, http::request& request, const visitor& viewer)
 {
-    require_webhook_access(who);
+    require_webhook_access(viewer);
     const auto id = path_uuid(request, "id");
     auto form = submitted_form(request);
     const auto event = form.text_or("event", "");
     const auto since = form.text_or("since", "");
     form.reject_unread_fields();
     const auto event_id = event.empty() ? base::uuid() : validate_uuid(event, "event");
-    const auto day = parse_day_range(since, reader_of(who));
+    const auto day = parse_day_range(since, reader_of(viewer));
     if (event.empty() && !day) {
-        auto wrong =
-            record_form_error(ctx.pages, who, invalid("since", "Invalid date. Use the format 2026-11-26."));
-        co_return co_await render_webhook(ctx, request, who, std::nullopt, std::move(wrong.sentence));
+        auto error = record_form_error(
+            ctx.pages, viewer, invalid("since", "Invalid date. Use the format 2026-11-26."));
+        co_return co_await render_webhook(ctx, request, viewer, std::nullopt, std::move(error.sentence));
     }
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto webhook = require_webhook(tx, who, id);
+        const auto webhook = require_webhook(tx, viewer, id);
         if (event.empty())
             resend_failed(tx, by, webhook, day->from);
         else

@@ -62,7 +62,7 @@ base::uuid webhook_id_from_path(const http::request& request)
 }
 
 async::task<http::response> create_webhook_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     body_reader body(request);
     new_webhook params;
@@ -77,35 +77,36 @@ async::task<http::response> create_webhook_route(
     body.reject_unread_fields();
     params.secret = generate_webhook_secret();
 
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return json_response(
-            201, json_with_secret(create_webhook(tx, ctx.keys, by, who, params), params.secret));
+            201, json_with_secret(create_webhook(tx, ctx.keys, by, viewer, params), params.secret));
     });
 }
 
 async::task<http::response> list_webhooks_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto after = query.cursor();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
-    const auto found =
-        co_await ctx.db.transact([&](db::transaction& tx) { return webhooks_of(tx, who, after, limit + 1); });
+    const auto found = co_await ctx.db.transact(
+        [&](db::transaction& tx) { return webhooks_of(tx, viewer, after, limit + 1); });
     co_return http::response::json(200, list_response("webhooks", found, limit, &webhook::webhook_id));
 }
 
-async::task<http::response> get_webhook_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> get_webhook_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = webhook_id_from_path(request);
     const auto found =
-        co_await ctx.db.transact([&](db::transaction& tx) { return require_webhook(tx, who, id); });
+        co_await ctx.db.transact([&](db::transaction& tx) { return require_webhook(tx, viewer, id); });
     co_return http::response::json(200, json_of(found));
 }
 
 async::task<http::response> change_webhook_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = webhook_id_from_path(request);
     body_reader body(request);
@@ -121,49 +122,50 @@ async::task<http::response> change_webhook_route(
     changes.state = body.optional_text("state", validate_state);
     body.reject_unread_fields();
 
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        return json_response(200, json_of(change_webhook(tx, by, who, id, changes)));
+        return json_response(200, json_of(change_webhook(tx, by, viewer, id, changes)));
     });
 }
 
 async::task<http::response> delete_webhook_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = webhook_id_from_path(request);
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        delete_webhook(tx, by, who, id);
+        delete_webhook(tx, by, viewer, id);
         return stored_response{204, ""};
     });
 }
 
 async::task<http::response> replace_webhook_secret_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = webhook_id_from_path(request);
     body_reader(request).reject_unread_fields();
     const auto secret = generate_webhook_secret();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return json_response(
-            200, json_with_secret(replace_webhook_secret(tx, ctx.keys, by, who, id, secret), secret));
+            200, json_with_secret(replace_webhook_secret(tx, ctx.keys, by, viewer, id, secret), secret));
     });
 }
 
-async::task<http::response> test_webhook_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> test_webhook_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = webhook_id_from_path(request);
     body_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto event_id = send_test_event(tx, by, require_webhook(tx, who, id));
+        const auto event_id = send_test_event(tx, by, require_webhook(tx, viewer, id));
         return json_response(202, {{"event_id", base::to_string(event_id)}});
     });
 }
 
 async::task<http::response> list_deliveries_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = webhook_id_from_path(request);
     query_reader query(request);
@@ -173,14 +175,14 @@ async::task<http::response> list_deliveries_route(
     query.reject_unread_fields();
 
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        require_webhook(tx, who, id);
+        require_webhook(tx, viewer, id);
         return deliveries_of(tx, id, state, before, limit + 1);
     });
     co_return http::response::json(
         200, list_response("deliveries", found, limit, &webhook_delivery::delivery_id));
 }
 
-async::task<http::response> resend_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> resend_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = webhook_id_from_path(request);
     body_reader body(request);
@@ -193,9 +195,9 @@ async::task<http::response> resend_route(const context& ctx, http::request& requ
     const auto event_id = event ? validate_uuid(*event, "event_id") : base::uuid();
     const auto from = since ? validate_time(*since, "since") : base::time_point();
 
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto webhook = require_webhook(tx, who, id);
+        const auto webhook = require_webhook(tx, viewer, id);
         int events = 1;
         if (event)
             resend_delivery(tx, by, webhook, event_id);

@@ -183,30 +183,30 @@ void schedule_next_deliveries(db::transaction& tx, const std::vector<base::uuid>
 void notify_owner_disabled(db::transaction& tx, const actor& by, const due_webhook& webhook,
     const due_delivery& delivery, const delivery_attempt& attempt, const pqxx::row& found)
 {
-    using texts::say;
+    using texts::msg;
     const auto owner = db::get_optional<base::uuid>(found, "user_id");
     if (!owner)
         return; // created with the admin token, whose holder reads the audit log
     const auto id = base::to_string(webhook.webhook_id);
     events::notification_requested notification(events::sender::school(), *owner,
-        "webhook_off/" + id + "/" + std::to_string(delivery.delivery_id), say("Your webhook was disabled"),
+        "webhook_off/" + id + "/" + std::to_string(delivery.delivery_id), msg("Your webhook was disabled"),
         attempt.is_gone
-            ? say("{address} returned 410 Gone, so it no longer accepts events. If this was a mistake, "
+            ? msg("{address} returned 410 Gone, so it no longer accepts events. If this was a mistake, "
                   "open the webhook and click “Resume”. You can also resend failed deliveries there.")
-            : say("Deliveries to {address} have been failing since {when}, and new events are no longer "
+            : msg("Deliveries to {address} have been failing since {when}, and new events are no longer "
                   "queued. Once your endpoint is back, open the webhook and click “Resume”. You can "
                   "also resend failed deliveries there."),
         {{"address", webhook_host(webhook.url)}});
     if (!attempt.is_gone)
         notification.times = {{"when", db::get<base::time_point>(found, "failing_since")}};
-    notification.set_link("/admin/webhooks/" + id, say("View webhook"));
+    notification.set_link("/admin/webhooks/" + id, msg("View webhook"));
     notification.course_id = db::get_optional<std::int64_t>(found, "course_id");
     outbox::add(tx, service, notification, cause_of(by));
 }
 
-int schedule_resent(db::transaction& tx, const base::uuid& webhook_id, const pqxx::result& sent_again)
+int schedule_resent(db::transaction& tx, const base::uuid& webhook_id, const pqxx::result& resent_rows)
 {
-    const auto ordering_key = db::column<std::string>(sent_again, "ordering_key");
+    const auto ordering_key = db::column<std::string>(resent_rows, "ordering_key");
     schedule_next_deliveries(tx, std::vector<base::uuid>(ordering_key.size(), webhook_id), ordering_key);
     tx.notify(due_channel);
     return static_cast<int>(ordering_key.size());
@@ -247,14 +247,14 @@ std::vector<subscribed_webhook> list_subscribed_webhooks(db::transaction& tx)
     return out;
 }
 
-void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& news)
+void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& deliveries)
 {
-    if (news.empty())
+    if (deliveries.empty())
         return;
     std::vector<base::uuid> webhooks, ids;
     std::vector<std::string> types, ordering_key, bodies;
     std::vector<std::int64_t> courses;
-    for (const auto& delivery : news) {
+    for (const auto& delivery : deliveries) {
         webhooks.push_back(delivery.webhook_id);
         ids.push_back(delivery.event_id);
         types.push_back(delivery.type);
@@ -300,17 +300,18 @@ void record_attempt(db::transaction& tx, const due_webhook& webhook, const due_d
     const auto state = attempt.is_delivered      ? delivery_state::delivered
                        : attempt.next_attempt_at ? delivery_state::waiting
                                                  : delivery_state::abandoned;
-    const auto tried =
+    const auto updated_rows =
         tx.exec(update_tried, delivery.delivery_id, delivery.attempt_count, state, attempt.next_attempt_at,
-            attempt.response_status, attempt.response_body, attempt.problem, attempt.took.count());
-    if (tried.empty())
+            attempt.response_status, attempt.response_body, attempt.problem, attempt.duration.count());
+    if (updated_rows.empty())
         return;
     schedule_next_deliveries(tx, {webhook.webhook_id}, {delivery.ordering_key});
 
-    const bool fails = db::get<bool>(found[0], "fails");
-    if (attempt.is_delivered == fails) {
-        const auto since =
-            fails ? db::param(nullptr) : db::param(db::get<base::time_point>(tried[0], "last_attempt_at"));
+    const bool was_failing = db::get<bool>(found[0], "fails");
+    if (attempt.is_delivered == was_failing) {
+        const auto since = was_failing
+                               ? db::param(nullptr)
+                               : db::param(db::get<base::time_point>(updated_rows[0], "last_attempt_at"));
         tx.exec(update_failing, webhook.webhook_id, since);
     }
     const bool is_dead =
@@ -320,7 +321,7 @@ void record_attempt(db::transaction& tx, const due_webhook& webhook, const due_d
     const auto reason = attempt.is_gone ? disable_reason::gone : disable_reason::failing;
     tx.exec(disable_webhook, webhook.webhook_id, reason);
     actor by;
-    by.who = service;
+    by.principal = service;
     write_audit(tx, service, by, "webhook.disable",
         webhook_audit_target(webhook.webhook_id, db::get_optional<std::int64_t>(found[0], "course_id")),
         nullptr, {{"host", webhook_host(webhook.url)}, {"disabled_reason", base::name_of(reason)}});

@@ -45,7 +45,7 @@ struct new_delivery
     std::string ordering_key;                // deliveries with the same value are sent in order
     std::string body;
 };
-void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& news);
+void add_deliveries(db::transaction& tx, const std::vector<new_delivery>& deliveries);
 
 // ---- Sending ----
 
@@ -83,7 +83,7 @@ struct delivery_attempt
     std::optional<int> response_status{};
     std::string response_body;
     std::string problem; // set if there was no response
-    std::chrono::milliseconds took{0};
+    std::chrono::milliseconds duration{0};
 };
 // Stores the outcome of an attempt. Disables the webhook after a 410, or if all its attempts have failed for
 // webhook_retry_period; then writes an audit row and notifies the owner. Does nothing if the attempt outlasted its

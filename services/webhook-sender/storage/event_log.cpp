@@ -62,8 +62,8 @@ log_page read_log(db::transaction& tx, const log_position& from, int limit)
     for (const auto& r : rows) {
         out.end = log_position{db::get<std::string>(r, "xid"), db::get<std::int64_t>(r, "seq")};
         const auto event = db::get_optional<std::string>(r, "event");
-        if (auto known = event ? parse_event(*event) : std::nullopt)
-            out.events.push_back(std::move(*known));
+        if (auto parsed = event ? parse_event(*event) : std::nullopt)
+            out.events.push_back(std::move(*parsed));
     }
     out.is_full = std::ssize(rows) == limit;
     if (rows.empty())

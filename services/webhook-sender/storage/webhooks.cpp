@@ -21,8 +21,8 @@ constexpr db::statement lock_all{
     "webhooks.lock_all", "lock table webhooks.webhooks in share row exclusive mode"};
 
 constexpr db::statement count_others{"webhooks.count_others", R"(
-    select count(*) filter (where user_id is not distinct from $1::uuid) as of_person,
-      count(*) filter (where course_id = $2) as of_course from webhooks.webhooks
+    select count(*) filter (where user_id is not distinct from $1::uuid) as user_webhooks,
+      count(*) filter (where course_id = $2) as course_webhooks from webhooks.webhooks
     where webhook_id <> $3)"};
 
 constexpr db::statement insert_webhook{"webhooks.insert_webhook",
@@ -83,9 +83,9 @@ constexpr db::statement erase_free_text{"webhooks.erase_free_text", R"(
 constexpr db::statement select_course{
     "webhooks.select_course", "select 1 from catalog.v_course_titles where course_id = $1"};
 
-std::optional<base::uuid> owner_user_id(const visitor& who)
+std::optional<base::uuid> owner_user_id(const visitor& viewer)
 {
-    return who.program.empty() ? std::optional(who.user_id) : std::nullopt;
+    return viewer.program.empty() ? std::optional(viewer.user_id) : std::nullopt;
 }
 
 base::encryption_context encryption_context(std::string_view column, const std::string& row)
@@ -124,60 +124,62 @@ webhook require_one_webhook(const pqxx::result& rows)
     return read_webhook(rows[0]);
 }
 
-webhook load_for_update(db::transaction& tx, const visitor& who, const base::uuid& webhook_id)
+webhook load_for_update(db::transaction& tx, const visitor& viewer, const base::uuid& webhook_id)
 {
-    return require_one_webhook(tx.exec(lock_one, rights_of(who).changes_all, owner_user_id(who), webhook_id));
+    return require_one_webhook(
+        tx.exec(lock_one, rights_of(viewer).changes_all, owner_user_id(viewer), webhook_id));
 }
 
 struct webhook_counts
 {
-    int of_person = 0;
-    int of_course = 0;
+    int user_webhooks = 0;
+    int course_webhooks = 0;
 };
 
-webhook_counts count_other_webhooks(db::transaction& tx, const visitor& who, const base::uuid& webhook_id,
+webhook_counts count_other_webhooks(db::transaction& tx, const visitor& viewer, const base::uuid& webhook_id,
     const std::optional<std::int64_t>& course_id)
 {
     tx.exec(lock_all);
-    const auto r = tx.exec(count_others, owner_user_id(who), course_id, webhook_id)[0];
-    return {db::get<int>(r, "of_person"), db::get<int>(r, "of_course")};
+    const auto r = tx.exec(count_others, owner_user_id(viewer), course_id, webhook_id)[0];
+    return {db::get<int>(r, "user_webhooks"), db::get<int>(r, "course_webhooks")};
 }
 
-request_error webhook_limit_error(const std::string& whose, int limit, std::string field)
+request_error webhook_limit_error(const std::string& message_prefix, int limit, std::string field)
 {
     request_error out(error_kind::conflict, slug::too_many_webhooks,
-        whose + " " + std::to_string(limit) + " webhooks already: delete one first.", std::move(field));
-    out.set_user_message({std::string(texts::say("You have reached the webhook limit. Delete one first."))});
+        message_prefix + " " + std::to_string(limit) + " webhooks already: delete one first.",
+        std::move(field));
+    out.set_user_message({std::string(texts::msg("You have reached the webhook limit. Delete one first."))});
     return out;
 }
 
 void require_course_editor(
-    db::transaction& tx, const visitor& who, const std::optional<std::int64_t>& course_id)
+    db::transaction& tx, const visitor& viewer, const std::optional<std::int64_t>& course_id)
 {
     if (course_id) {
-        require_can_edit(rights_of(who), *course_id, "course_id");
+        require_can_edit(rights_of(viewer), *course_id, "course_id");
         if (tx.exec(select_course, *course_id).empty())
             throw request_error(error_kind::not_found, slug::course_not_found,
                 "Course " + std::to_string(*course_id) + " is not connected.", "course_id");
     }
-    else if (!rights_of(who).can_edit_any())
+    else if (!rights_of(viewer).can_edit_any())
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Only authors and admins can manage webhooks.");
 }
 
-void require_event_permissions(const visitor& who, const webhook_settings& settings)
+void require_event_permissions(const visitor& viewer, const webhook_settings& settings)
 {
-    const auto may = rights_as_owner(who);
-    const input::error_message why{std::string(
-        texts::say("You do not have permission to receive some of these events for this course."))};
+    const auto rights = rights_as_owner(viewer);
+    const input::error_message message{std::string(
+        texts::msg("You do not have permission to receive some of these events for this course."))};
     for (const auto& type : settings.types)
-        if (!may.has_permission(permission_for_event_type(type), settings.course_id))
-            throw invalid("types", why);
+        if (!rights.has_permission(permission_for_event_type(type), settings.course_id))
+            throw invalid("types", message);
 }
 
 void require_course_quota(const webhook_counts& counts)
 {
-    if (counts.of_course >= max_webhooks_per_course)
+    if (counts.course_webhooks >= max_webhooks_per_course)
         throw webhook_limit_error("This course has", max_webhooks_per_course, "course_id");
 }
 
@@ -193,9 +195,9 @@ nlohmann::json audit_snapshot(const webhook_settings& settings, webhook_state st
 const db::due_condition member_has_left{
     std::chrono::seconds(3), "exists (select from webhooks.former_member_webhooks)"};
 
-owner_rights rights_as_owner(const visitor& who)
+owner_rights rights_as_owner(const visitor& viewer)
 {
-    return {rights_of(who, right::owner), who.teams};
+    return {rights_of(viewer, right::owner), viewer.teams};
 }
 
 std::string webhook_audit_target(const base::uuid& webhook_id, const std::optional<std::int64_t>& course_id)
@@ -204,66 +206,67 @@ std::string webhook_audit_target(const base::uuid& webhook_id, const std::option
            base::to_string(webhook_id);
 }
 
-base::secret decrypt_webhook_secret(
-    const base::keyring& keys, const base::uuid& webhook_id, std::string_view column, const std::string& box)
+base::secret decrypt_webhook_secret(const base::keyring& keys, const base::uuid& webhook_id,
+    std::string_view column, const std::string& ciphertext)
 {
     const auto row = base::to_string(webhook_id);
-    auto secret = keys.decrypt(encryption_context(column, row), box);
+    auto secret = keys.decrypt(encryption_context(column, row), ciphertext);
     if (secret.has_value())
         return std::move(*secret);
     log::error("could not decrypt a webhook secret with SECRET_KEY", {{"webhook", row}});
     return {};
 }
 
-webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who,
+webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& viewer,
     const new_webhook& params)
 {
-    require_course_editor(tx, who, params.settings.course_id);
-    require_event_permissions(who, params.settings);
-    const auto there = count_other_webhooks(tx, who, params.webhook_id, params.settings.course_id);
-    if (there.of_person >= max_webhooks_per_user)
+    require_course_editor(tx, viewer, params.settings.course_id);
+    require_event_permissions(viewer, params.settings);
+    const auto counts = count_other_webhooks(tx, viewer, params.webhook_id, params.settings.course_id);
+    if (counts.user_webhooks >= max_webhooks_per_user)
         throw webhook_limit_error("You have", max_webhooks_per_user, "url");
-    require_course_quota(there);
-    tx.exec(insert_webhook, params.webhook_id, owner_user_id(who), params.settings.url,
+    require_course_quota(counts);
+    tx.exec(insert_webhook, params.webhook_id, owner_user_id(viewer), params.settings.url,
         to_vector(params.settings.types), params.settings.course_id, params.state,
         encrypted_param(keys, params.webhook_id, "secret_ciphertext", params.secret),
         params.settings.includes_contact_details);
     write_audit(tx, service, by, "webhook.create",
         webhook_audit_target(params.webhook_id, params.settings.course_id), nullptr,
         audit_snapshot(params.settings, params.state));
-    return require_webhook(tx, who, params.webhook_id);
+    return require_webhook(tx, viewer, params.webhook_id);
 }
 
 std::vector<webhook> webhooks_of(
-    db::transaction& tx, const visitor& who, const std::optional<base::uuid>& after, int limit)
+    db::transaction& tx, const visitor& viewer, const std::optional<base::uuid>& after, int limit)
 {
     std::vector<webhook> out;
-    for (const auto& r : tx.exec(select_seen, rights_of(who).changes_all, owner_user_id(who), after, limit))
+    for (const auto& r :
+        tx.exec(select_seen, rights_of(viewer).changes_all, owner_user_id(viewer), after, limit))
         out.push_back(read_webhook(r));
     return out;
 }
 
-webhook require_webhook(db::transaction& tx, const visitor& who, const base::uuid& webhook_id)
+webhook require_webhook(db::transaction& tx, const visitor& viewer, const base::uuid& webhook_id)
 {
     return require_one_webhook(
-        tx.exec(select_webhook, rights_of(who).changes_all, owner_user_id(who), webhook_id));
+        tx.exec(select_webhook, rights_of(viewer).changes_all, owner_user_id(viewer), webhook_id));
 }
 
-webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id,
-    const webhook_changes& changes)
+webhook change_webhook(db::transaction& tx, const actor& by, const visitor& viewer,
+    const base::uuid& webhook_id, const webhook_changes& changes)
 {
     if (changes.course_id)
-        require_course_editor(tx, who, *changes.course_id);
+        require_course_editor(tx, viewer, *changes.course_id);
     if (changes.course_id && *changes.course_id)
-        require_course_quota(count_other_webhooks(tx, who, webhook_id, *changes.course_id));
-    const auto before = load_for_update(tx, who, webhook_id);
+        require_course_quota(count_other_webhooks(tx, viewer, webhook_id, *changes.course_id));
+    const auto before = load_for_update(tx, viewer, webhook_id);
     auto now = before.settings;
     now.url = changes.url.value_or(now.url);
     now.types = changes.types.value_or(now.types);
     now.course_id = changes.course_id.value_or(now.course_id);
     now.includes_contact_details = changes.includes_contact_details.value_or(now.includes_contact_details);
     if (changes.types || changes.course_id)
-        require_event_permissions(who, now);
+        require_event_permissions(viewer, now);
     const auto state = changes.state.value_or(before.state);
     if (now == before.settings && state == before.state)
         return before;
@@ -274,13 +277,13 @@ webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who,
     write_audit(tx, service, by, "webhook.change", webhook_audit_target(webhook_id, now.course_id),
         audit_snapshot(before.settings, before.state), audit_snapshot(now, state));
     tx.notify(due_channel);
-    return require_webhook(tx, who, webhook_id);
+    return require_webhook(tx, viewer, webhook_id);
 }
 
 webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const visitor& who, const base::uuid& webhook_id, const base::secret& secret)
+    const visitor& viewer, const base::uuid& webhook_id, const base::secret& secret)
 {
-    const auto webhook = load_for_update(tx, who, webhook_id);
+    const auto webhook = load_for_update(tx, viewer, webhook_id);
     // A ciphertext is bound to its column, so the previous secret is encrypted again.
     const auto previous = decrypt_webhook_secret(keys, webhook_id, "secret_ciphertext",
         db::get_bytes(tx.exec(select_secret, webhook_id)[0], "secret_ciphertext"));
@@ -288,12 +291,12 @@ webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, c
         old_secret_ttl.count(), encrypted_param(keys, webhook_id, "old_secret_ciphertext", previous));
     write_audit(tx, service, by, "webhook.secret",
         webhook_audit_target(webhook_id, webhook.settings.course_id), nullptr, {{"secret", "changed"}});
-    return require_webhook(tx, who, webhook_id);
+    return require_webhook(tx, viewer, webhook_id);
 }
 
-void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id)
+void delete_webhook(db::transaction& tx, const actor& by, const visitor& viewer, const base::uuid& webhook_id)
 {
-    const auto webhook = load_for_update(tx, who, webhook_id);
+    const auto webhook = load_for_update(tx, viewer, webhook_id);
     tx.exec(delete_one, webhook_id);
     write_audit(tx, service, by, "webhook.delete",
         webhook_audit_target(webhook_id, webhook.settings.course_id),
@@ -303,7 +306,7 @@ void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, co
 void delete_webhooks_of_former_members(db::transaction& tx)
 {
     actor by;
-    by.who = service;
+    by.principal = service;
     for (const auto& row : tx.exec(delete_former))
         write_audit(tx, service, by, "webhook.delete",
             webhook_audit_target(

@@ -42,7 +42,7 @@ struct webhook
 BOOST_DESCRIBE_STRUCT(webhook, (),
     (webhook_id, owner, state, disabled_reason, failing_since, old_secret_expires_at, created_at))
 
-owner_rights rights_as_owner(const visitor& who);
+owner_rights rights_as_owner(const visitor& viewer);
 
 struct new_webhook
 {
@@ -53,15 +53,15 @@ struct new_webhook
 };
 // Throws `request_error`: course_not_found, forbidden, too_many_webhooks. The error names the field "course_id" if the
 // course is the cause, and "types" (invalid_value) for events that the visitor's permissions do not cover.
-webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& who,
+webhook create_webhook(db::transaction& tx, const base::keyring& keys, const actor& by, const visitor& viewer,
     const new_webhook& params);
 
 // In the order of creation; `after` is the cursor.
 std::vector<webhook> webhooks_of(
-    db::transaction& tx, const visitor& who, const std::optional<base::uuid>& after, int limit);
+    db::transaction& tx, const visitor& viewer, const std::optional<base::uuid>& after, int limit);
 
 // The functions below throw `request_error` (not_found, webhook_not_found) naming "webhook_id".
-webhook require_webhook(db::transaction& tx, const visitor& who, const base::uuid& webhook_id);
+webhook require_webhook(db::transaction& tx, const visitor& viewer, const base::uuid& webhook_id);
 
 struct webhook_changes // a field that is not set stays unchanged
 {
@@ -73,15 +73,16 @@ struct webhook_changes // a field that is not set stays unchanged
 };
 // Deliveries that wait while the webhook is paused or disabled are sent when it is active again. A call that
 // changes nothing writes no audit row. A new course is checked as in create_webhook().
-webhook change_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id,
-    const webhook_changes& changes);
+webhook change_webhook(db::transaction& tx, const actor& by, const visitor& viewer,
+    const base::uuid& webhook_id, const webhook_changes& changes);
 
 // For old_secret_ttl, messages are signed with the old secret as well.
 webhook replace_webhook_secret(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const visitor& who, const base::uuid& webhook_id, const base::secret& secret);
+    const visitor& viewer, const base::uuid& webhook_id, const base::secret& secret);
 
 // Deletes the webhook's deliveries too.
-void delete_webhook(db::transaction& tx, const actor& by, const visitor& who, const base::uuid& webhook_id);
+void delete_webhook(
+    db::transaction& tx, const actor& by, const visitor& viewer, const base::uuid& webhook_id);
 
 // Deletes the webhooks that people made in a team which they have left, with an audit row each. After a crash before
 // COMMIT the next call does it; nothing is sent to them meanwhile, because each attempt asks for the permissions.
@@ -96,8 +97,8 @@ void erase_user_data(db::transaction& tx, const base::uuid& user_id);
 std::string webhook_audit_target(const base::uuid& webhook_id, const std::optional<std::int64_t>& course_id);
 
 // Empty if the secret can't be decrypted, because SECRET_KEY no longer contains its key.
-base::secret decrypt_webhook_secret(
-    const base::keyring& keys, const base::uuid& webhook_id, std::string_view column, const std::string& box);
+base::secret decrypt_webhook_secret(const base::keyring& keys, const base::uuid& webhook_id,
+    std::string_view column, const std::string& ciphertext);
 
 extern const db::due_condition member_has_left;
 

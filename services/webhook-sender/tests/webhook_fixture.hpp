@@ -134,28 +134,28 @@ public:
     };
     reply call_api(const std::string& method, const std::string& target, const nlohmann::json& body = nullptr)
     {
-        const auto got =
+        const auto response =
             gateway.call(testkit::admin_token_visitor(), method, target, body.is_null() ? "" : body.dump());
-        return {got.status, nlohmann::json::parse(got.text, nullptr, false)};
+        return {response.status, nlohmann::json::parse(response.text, nullptr, false)};
     }
     nlohmann::json create_by_api(const test_endpoint& endpoint)
     {
-        const auto made =
+        const auto response =
             call_api("POST", "/v1/webhooks", {{"url", endpoint.url()}, {"types", {"lesson_passed"}}});
-        REQUIRE(made.status == 201);
-        return made.body;
+        REQUIRE(response.status == 201);
+        return response.body;
     }
 
     // On the page, by Clara. Its path.
     std::string create_on_page()
     {
-        const auto made = gateway.post(clara, "/admin/webhooks",
+        const auto response = gateway.post(clara, "/admin/webhooks",
             {{"once", new_idempotency_key()}, {"url", endpoint.url()}, {"course", "5"},
                 {"type-lesson_passed", "on"}});
-        INFO(made.text);
-        REQUIRE(made.status == 200);
-        const auto at = made.text.find("/admin/webhooks/");
-        return made.text.substr(at, made.text.find('"', at) - at);
+        INFO(response.text);
+        REQUIRE(response.status == 200);
+        const auto path_start = response.text.find("/admin/webhooks/");
+        return response.text.substr(path_start, response.text.find('"', path_start) - path_start);
     }
     static std::string new_idempotency_key() { return base::to_string(base::new_uuid()); }
 
@@ -171,9 +171,9 @@ public:
     }
 
     std::int64_t count_rows(const std::string& from) { return query_number("select count(*) from " + from); }
-    std::int64_t count_deliveries(const std::string& where)
+    std::int64_t count_deliveries(const std::string& condition)
     {
-        return count_rows("webhooks.deliveries where " + where);
+        return count_rows("webhooks.deliveries where " + condition);
     }
     // Skips the retry delay.
     void make_retries_due() { sql("update webhooks.deliveries set due_at = now() where due_at > now()"); }
@@ -218,11 +218,11 @@ public:
         });
     }
 
-    void run_until(const std::function<bool()>& done)
+    void run_until(const std::function<bool()>& condition)
     {
         testkit::run(loop_, [&]() -> async::task<void> {
             sender_.wake();
-            const bool in_time = co_await testkit::eventually_async(20s, done);
+            const bool in_time = co_await testkit::eventually_async(20s, condition);
             CHECK(in_time);
         });
     }

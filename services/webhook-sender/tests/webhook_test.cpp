@@ -11,10 +11,10 @@ using namespace std::chrono_literals;
 namespace {
 
 template <class F>
-std::string error_of(F f)
+std::string error_of(F action)
 {
     try {
-        f();
+        action();
     }
     catch (const request_error& error) {
         return error.slug() + " " + error.field();
@@ -35,10 +35,10 @@ TEST_CASE("signatures follow the Standard Webhooks specification")
     const base::secret secret("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw");
     CHECK(webhook_signature(secret, "msg_p5jXN8AQM9LWM0D4loKWxJek", 1614265330, R"({"test": 2432232314})") ==
           "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=");
-    const auto made = generate_webhook_secret();
-    CHECK(made.expose().size() == 6 + 44);
-    CHECK_FALSE(made == generate_webhook_secret());
-    CHECK(webhook_signature(made, "a", 1, "b") != webhook_signature(made, "a", 2, "b"));
+    const auto generated = generate_webhook_secret();
+    CHECK(generated.expose().size() == 6 + 44);
+    CHECK_FALSE(generated == generate_webhook_secret());
+    CHECK(webhook_signature(generated, "a", 1, "b") != webhook_signature(generated, "a", 2, "b"));
 }
 
 TEST_CASE("an event is tried for three days, soon at first and then every few hours")

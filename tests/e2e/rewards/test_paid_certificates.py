@@ -15,12 +15,12 @@ SELLER = "seller@example.org"
 def open_first_shop(world, seller, design):
     """The path from the design's page leads through “Start selling” to the certificate's product."""
     page = f"/admin/rewards/templates/{design}"
-    seller.send(page, page, is_sold="on", what="save")
+    seller.send(page, page, is_sold="on", intent="save")
     form = seller.send(
         f"/admin/sales/new-product?item={design}", "/admin/sales", name="Школа Веры", contact="school@example.org"
     )
     assert re.search(f'{design}" checked', form), "the product's form holds the certificate"
-    seller.send(page, page, is_sold=None, what="save", counted="1000")
+    seller.send(page, page, is_sold=None, intent="save", counted="1000")
     seller.send("/admin/sales/terms", "/admin/sales/terms", **TERMS)
     path = "/admin/sales/payment-methods/yookassa"
     world.control(

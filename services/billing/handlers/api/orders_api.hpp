@@ -5,12 +5,15 @@
 
 namespace coursegate::billing {
 
-async::task<http::response> list_orders_route(const context& ctx, http::request& request, const visitor& who);
-async::task<http::response> get_order_route(const context& ctx, http::request& request, const visitor& who);
+async::task<http::response> list_orders_route(
+    const context& ctx, http::request& request, const visitor& viewer);
+async::task<http::response> get_order_route(
+    const context& ctx, http::request& request, const visitor& viewer);
 async::task<http::response> gift_product_route(
-    const context& ctx, http::request& request, const visitor& who);
+    const context& ctx, http::request& request, const visitor& viewer);
 async::task<http::response> refund_order_route(
-    const context& ctx, http::request& request, const visitor& who);
-async::task<http::response> list_ledger_route(const context& ctx, http::request& request, const visitor& who);
+    const context& ctx, http::request& request, const visitor& viewer);
+async::task<http::response> list_ledger_route(
+    const context& ctx, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::billing

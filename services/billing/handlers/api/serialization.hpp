@@ -32,6 +32,6 @@ money parse_money_body(site::body_reader& body);
 // The seller that a request names in `seller_id`. If the request names none, the only seller that the caller sees.
 // Throws `request_error` (missing_field, not_found) naming that field.
 seller resolve_seller(
-    db::transaction& tx, const site::visitor& who, const std::optional<std::string>& seller_id);
+    db::transaction& tx, const site::visitor& viewer, const std::optional<std::string>& seller_id);
 
 } // namespace coursegate::billing

@@ -21,14 +21,16 @@ std::vector<catalog_section> group_into_sections(const texts::localizer& tr, con
 {
     using slices::audience;
     std::vector<catalog_section> out;
-    out.push_back({tr.text(texts::say("Courses"))});
+    out.push_back({tr.text(texts::msg("Courses"))});
     for (const auto open_to : {audience::anybody, audience::students})
         for (const auto& page : site::student_pages(open_to))
             out.push_back({tr.text(page.title), page.path, open_to == audience::anybody});
-    out.push_back({tr.text(texts::say("More"))}); // takes what matches no other
+    out.push_back({tr.text(texts::msg("More"))}); // takes what matches no other
     for (const auto& card : cards) {
-        const auto wanted = site::section_of(card.at("goods_path").get_ref<const std::string&>());
-        const auto matches = [&](const catalog_section& s) { return site::section_of(s.path) == wanted; };
+        const auto section_key = site::section_of(card.at("goods_path").get_ref<const std::string&>());
+        const auto matches = [&](const catalog_section& s) {
+            return site::section_of(s.path) == section_key;
+        };
         std::find_if(out.begin(), out.end() - 1, matches)->cards.push_back(card);
     }
     return out;

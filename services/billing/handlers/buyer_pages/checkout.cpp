@@ -35,9 +35,9 @@ namespace {
 
 // Derives the order id from the buyer, the form's nonce and the choice made. A form that is sent twice gives
 // one order; a buyer who goes back and chooses differently gets a new order.
-base::uuid derive_order_id(const visitor& who, const std::string& once, const std::string& chosen)
+base::uuid derive_order_id(const visitor& viewer, const std::string& nonce, const std::string& choice)
 {
-    const auto hash = base::sha256(base::to_string(who.user_id) + "\n" + once + "\n" + chosen);
+    const auto hash = base::sha256(base::to_string(viewer.user_id) + "\n" + nonce + "\n" + choice);
     base::uuid out;
     std::copy_n(hash.begin(), out.bytes.size(), out.bytes.begin());
     out.bytes[6] = static_cast<std::uint8_t>((out.bytes[6] & 0x0F) | 0x80); // RFC 9562: version 8, custom
@@ -46,33 +46,34 @@ base::uuid derive_order_id(const visitor& who, const std::string& once, const st
 }
 
 // Throws `request_error` naming "email".
-order_input build_order_input(const visitor& who, const base::uuid& product_id,
-    const checkout_fields& entered, const payment_option& chosen)
+order_input build_order_input(const visitor& viewer, const base::uuid& product_id,
+    const checkout_fields& checkout, const payment_option& chosen_option)
 {
     order_input out;
     out.product_id = product_id;
-    out.user_id = who.user_id;
-    out.currency = chosen.price.currency;
-    out.code = entered.code;
-    out.expected = chosen.price;
-    out.payment_method = chosen.provider;
-    out.terms_version = entered.terms_version;
-    out.shown_renewal_terms = entered.renewal_terms;
-    out.quantity = entered.quantity;
-    out.tracking_tag = entered.tracking_tag;
-    if (!entered.email->empty() || provider_needs_email(chosen.provider))
-        out.email = site::validate_email(*entered.email, "email");
+    out.user_id = viewer.user_id;
+    out.currency = chosen_option.price.currency;
+    out.code = checkout.code;
+    out.expected = chosen_option.price;
+    out.payment_method = chosen_option.provider;
+    out.terms_version = checkout.terms_version;
+    out.shown_renewal_terms = checkout.renewal_terms;
+    out.quantity = checkout.quantity;
+    out.tracking_tag = checkout.tracking_tag;
+    if (!checkout.email->empty() || provider_needs_email(chosen_option.provider))
+        out.email = site::validate_email(*checkout.email, "email");
     return out;
 }
 
 // web-gateway saves the name to the account. Throws `request_error` naming "full_name".
-void save_attendee_name(db::transaction& tx, const visitor& who, const std::string& typed, bool is_required)
+void save_attendee_name(
+    db::transaction& tx, const visitor& viewer, const std::string& email_text, bool is_required)
 {
-    const events::name_entered e{who.user_id, validate_form_line(typed, "full_name", 100)};
+    const events::name_entered e{viewer.user_id, validate_form_line(email_text, "full_name", 100)};
     if (!e.name.empty())
         outbox::add(tx, service, e);
     else if (is_required)
-        throw validation_error("full_name", texts::say("Enter your name."));
+        throw validation_error("full_name", texts::msg("Enter your name."));
 }
 
 // Whether the buyer could have chosen automatic renewal for this order.
@@ -83,20 +84,20 @@ bool can_order_renew(db::transaction& tx, const order& order, const std::string&
 }
 
 // Runs no query: in a rush most buyers get this page, and the product's page takes a dozen queries.
-http::response sold_out_page(const context& ctx, const visitor& who, const base::uuid& product_id,
-    const std::string& title, const checkout_fields& entered)
+http::response sold_out_page(const context& ctx, const visitor& viewer, const base::uuid& product_id,
+    const std::string& title, const checkout_fields& checkout)
 {
     const nlohmann::json data{{"title", title}, {"product_path", path_of_product(product_id)},
-        {"line_path", path_of_product(product_id) + "/waitlist"}, {"quantity", entered.quantity},
-        {"from", entered.tracking_tag}};
-    return to_response(ctx.pages.render_content("sold_out", data, reader_of(who)), 422);
+        {"line_path", path_of_product(product_id) + "/waitlist"}, {"quantity", checkout.quantity},
+        {"from", checkout.tracking_tag}};
+    return to_response(ctx.pages.render_content("sold_out", data, reader_of(viewer)), 422);
 }
 
 async::task<void> start_payment(const context& ctx, base::uuid order_id, std::string method)
 {
-    const auto wanted = co_await ctx.db.transact(
+    const auto payment = co_await ctx.db.transact(
         [&](db::transaction& tx) { return find_or_create_payment(tx, order_id, method); });
-    co_await ctx.payments.poll_payment_now(wanted.payment_id);
+    co_await ctx.payments.poll_payment_now(payment.payment_id);
 }
 
 // Redirects to the order's page, which forwards to the provider's page: a form's response may not redirect
@@ -110,18 +111,18 @@ async::task<http::response> redirect_to_payment(const context& ctx, base::uuid o
 // Replaces the order by an order in another currency; `key` is a payment_option key. The new order's id follows from
 // the old id and the key, so after a crash or a double click the same form finds the same new order.
 async::task<http::response> pay_in_other_currency(
-    const context& ctx, const visitor& who, base::uuid order_id, std::string key)
+    const context& ctx, const visitor& viewer, base::uuid order_id, std::string key)
 {
     const auto provider = payment_option::from_form_key(key).provider;
-    const auto new_id = derive_order_id(who, base::to_string(order_id), key);
+    const auto new_id = derive_order_id(viewer, base::to_string(order_id), key);
     const auto placed = co_await ctx.db.transact([&](db::transaction& tx) -> std::optional<order> {
-        for (auto& other : other_currency_options(tx, load_own_order(tx, who, order_id), who)) {
+        for (auto& other : other_currency_options(tx, load_own_order(tx, viewer, order_id), viewer)) {
             if (other.option.form_key() != key)
                 continue;
             other.replacement.order_id = new_id;
             if (place_order(tx, other.replacement).refusal) // the rollback keeps the old order open
                 throw validation_error("payment_method",
-                    texts::say(
+                    texts::msg(
                         "This payment method is currently unavailable. Your order is still awaiting payment."));
         }
         return find_order(tx, new_id);
@@ -133,25 +134,25 @@ async::task<http::response> pay_in_other_currency(
 
 checkout_fields read_checkout_form(site::form& form)
 {
-    checkout_fields entered;
-    entered.email = form.text_or("email", "");
-    entered.code = form.text_or("code", "");
-    entered.wants_offers = form.text_or("wants_offers", "") == "on";
-    entered.wants_renewal = form.text_or("renews", "") == "on";
-    entered.full_name = form.text_if_sent("full_name");
-    entered.lesson_id = site::validate_number(
+    checkout_fields checkout;
+    checkout.email = form.text_or("email", "");
+    checkout.code = form.text_or("code", "");
+    checkout.wants_offers = form.text_or("wants_offers", "") == "on";
+    checkout.wants_renewal = form.text_or("renews", "") == "on";
+    checkout.full_name = form.text_if_sent("full_name");
+    checkout.lesson_id = site::validate_number(
         form.text_or("lesson", "0"), "lesson", 0, std::numeric_limits<std::int64_t>::max());
-    entered.quantity = static_cast<int>(
+    checkout.quantity = static_cast<int>(
         site::validate_number(form.text_or("quantity", "1"), "quantity", 1, max_order_quantity));
-    entered.tracking_tag = site::normalize_source_tag(form.text_or("from", ""));
-    entered.amount = form.text_or("amount", "");
-    entered.currency = form.text_or("currency", "");
-    entered.plan = form.text_or("plan", "");
-    entered.terms_version = form.text_if_sent("terms_version");
-    std::istringstream shown(form.text_or("renewal_terms", ""));
-    for (std::string one; std::getline(shown, one, ',');)
-        entered.renewal_terms.push_back(one);
-    return entered;
+    checkout.tracking_tag = site::normalize_source_tag(form.text_or("from", ""));
+    checkout.amount = form.text_or("amount", "");
+    checkout.currency = form.text_or("currency", "");
+    checkout.plan = form.text_or("plan", "");
+    checkout.terms_version = form.text_if_sent("terms_version");
+    std::istringstream terms_list(form.text_or("renewal_terms", ""));
+    for (std::string terms_key; std::getline(terms_list, terms_key, ',');)
+        checkout.renewal_terms.push_back(terms_key);
+    return checkout;
 }
 
 std::string_view error_code_of(order_error error)
@@ -184,74 +185,76 @@ std::string_view error_code_of(order_error error)
 // A crash before the order is committed: the buyer can send the form again. A crash after that: the same form
 // finds the same order, whose page offers to pay. A crash after the payment row is stored: the payment worker
 // calls the provider, and the page shows where to pay.
-async::task<http::response> handle_checkout(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_checkout(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto product_id = site::path_uuid(request, "product");
     auto form = site::submitted_form(request);
     const auto option =
         form.text_if_sent("payment_method"); // nothing: the buyer wants to see the price first
-    const auto once = option ? form.text("once") : form.text_or("once", "");
-    const auto opens = form.text_if_sent(
+    const auto nonce = option ? form.text("once") : form.text_or("once", "");
+    const auto expected_unlock_mode = form.text_if_sent(
         "unlock_mode"); // the unlock mode that the page showed; nothing: a page from the previous version
-    auto entered = read_checkout_form(form);
+    auto checkout = read_checkout_form(form);
     form.reject_unread_fields();
     if (!option) // by a redirect, so that the back button and a reload show the discount again
-        co_return http::response::redirect(checkout_path(product_id, entered));
+        co_return http::response::redirect(checkout_path(product_id, checkout));
 
-    const bool is_lent = co_await needs_own_sign_in_method(ctx, who, product_id);
-    if (is_lent)
-        co_return redirect_to_sign_in_setup(checkout_path(product_id, entered));
+    const bool needs_sign_in_method = co_await needs_own_sign_in_method(ctx, viewer, product_id);
+    if (needs_sign_in_method)
+        co_return redirect_to_sign_in_setup(checkout_path(product_id, checkout));
 
-    const auto chosen = payment_option::from_form_key(*option);
-    const auto order_id = derive_order_id(who, once,
-        *option + (entered.wants_renewal ? " renews\n" : "\n") +
-            title_with_quantity(entered.code, entered.quantity));
-    entered.refusal = co_await begin_promo_attempt(ctx, who, entered.code);
-    if (entered.refusal)
-        co_return co_await render_product_page(ctx, who, product_id, entered);
+    const auto chosen_option = payment_option::from_form_key(*option);
+    const auto order_id = derive_order_id(viewer, nonce,
+        *option + (checkout.wants_renewal ? " renews\n" : "\n") +
+            title_with_quantity(checkout.code, checkout.quantity));
+    checkout.refusal = co_await begin_promo_attempt(ctx, viewer, checkout.code);
+    if (checkout.refusal)
+        co_return co_await render_product_page(ctx, viewer, product_id, checkout);
     placed_order placed;
     std::optional<std::string> sold_out; // the product's title
-    entered.error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            sold_out = title_if_sold_out(tx, product_id, who.user_id);
+    checkout.error =
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            sold_out = title_if_sold_out(tx, product_id, viewer.user_id);
             if (sold_out)
                 return;
-            auto params = build_order_input(who, product_id, entered, chosen);
+            auto params = build_order_input(viewer, product_id, checkout, chosen_option);
             params.order_id = order_id;
             params.network = buyer_network(ctx, request);
-            if (entered.wants_renewal)
-                params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, who));
+            if (checkout.wants_renewal)
+                params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, viewer));
             placed = place_order(tx, params);
             if (placed.refusal)
                 return;
-            if (opens && *opens != base::name_of(placed.order.opens)) // the rollback takes the order back
+            if (expected_unlock_mode &&
+                *expected_unlock_mode !=
+                    base::name_of(placed.order.unlock_mode)) // the rollback takes the order back
                 throw validation_error("unlock_mode",
-                    texts::say(
+                    texts::msg(
                         "The seller has changed how videos unlock. Review the new terms before you buy."));
-            if (entered.full_name)
-                save_attendee_name(tx, who, *entered.full_name, placed.order.is_free());
-            if (entered.lesson_id != 0)
-                record_referring_lesson(tx, params.order_id, entered.lesson_id);
-            if (entered.wants_offers)
+            if (checkout.full_name)
+                save_attendee_name(tx, viewer, *checkout.full_name, placed.order.is_free());
+            if (checkout.lesson_id != 0)
+                record_referring_lesson(tx, params.order_id, checkout.lesson_id);
+            if (checkout.wants_offers)
                 record_marketing_consent(tx, params.order_id,
-                    ctx.pages.text(who.language,
-                        texts::say("I agree to receive offers and discounts by email from this seller")));
+                    ctx.pages.text(viewer.language,
+                        texts::msg("I agree to receive offers and discounts by email from this seller")));
         }));
-    co_await end_promo_attempt(ctx, who, entered.code, placed.refusal);
+    co_await end_promo_attempt(ctx, viewer, checkout.code, placed.refusal);
     if (sold_out)
-        co_return sold_out_page(ctx, who, product_id, *sold_out, entered);
-    if (!entered.error.empty())
-        co_return co_await render_product_page(ctx, who, product_id, entered);
-    if (placed.refusal == order_error::price_changed && !entered.code.empty()) // entered, and not applied
-        co_return http::response::redirect(checkout_path(product_id, entered));
+        co_return sold_out_page(ctx, viewer, product_id, *sold_out, checkout);
+    if (!checkout.error.empty())
+        co_return co_await render_product_page(ctx, viewer, product_id, checkout);
+    if (placed.refusal == order_error::price_changed && !checkout.code.empty()) // entered, and not applied
+        co_return http::response::redirect(checkout_path(product_id, checkout));
     if (placed.refusal) {
-        entered.refusal = placed.refusal;
-        co_return co_await render_product_page(ctx, who, product_id, entered);
+        checkout.refusal = placed.refusal;
+        co_return co_await render_product_page(ctx, viewer, product_id, checkout);
     }
-    if (placed.order.state != order_state::open || chosen.provider.empty())
+    if (placed.order.state != order_state::open || chosen_option.provider.empty())
         co_return http::response::redirect(path_of_purchase(placed.order.order_id));
     if (!placed.payment_id) // the form was sent twice
-        co_return co_await redirect_to_payment(ctx, placed.order.order_id, chosen.provider);
+        co_return co_await redirect_to_payment(ctx, placed.order.order_id, chosen_option.provider);
     co_await ctx.payments.poll_payment_now(*placed.payment_id);
     co_return http::response::redirect(path_of_purchase(placed.order.order_id) + "?pay=1");
 }
@@ -263,23 +266,24 @@ async::task<http::response> redirect_to_product(const context&, http::request& r
 }
 
 // A crash leaves at most a payment in the state `pending`, which the order's page shows.
-async::task<http::response> handle_pay_order(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_pay_order(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
     auto f = site::submitted_form(request);
     const auto method = f.text("payment_method");
     f.reject_unread_fields();
     const auto product_id = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return load_own_order(tx, who, order_id).product_id; });
-    const bool is_lent = co_await needs_own_sign_in_method(ctx, who, product_id);
-    if (is_lent)
+        [&](db::transaction& tx) { return load_own_order(tx, viewer, order_id).product_id; });
+    const bool needs_sign_in_method = co_await needs_own_sign_in_method(ctx, viewer, product_id);
+    if (needs_sign_in_method)
         co_return redirect_to_sign_in_setup(path_of_purchase(order_id));
     if (method.find(' ') != method.npos) // a provider with a price
-        co_return co_await pay_in_other_currency(ctx, who, order_id, method);
+        co_return co_await pay_in_other_currency(ctx, viewer, order_id, method);
     const auto state = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto order = load_own_order(tx, who, order_id);
+        const auto order = load_own_order(tx, viewer, order_id);
         if (order.email.empty() && provider_needs_email(method))
-            set_order_email_if_missing(tx, order_id, who.email);
+            set_order_email_if_missing(tx, order_id, viewer.email);
         if (order.state != order_state::open || order.total.parts > 0)
             return order.state;
         settle_order(tx, order_id); // the buyer takes a free waitlist offer
@@ -292,22 +296,23 @@ async::task<http::response> handle_pay_order(const context& ctx, http::request& 
 
 // A crash at any point: a retry with the same Idempotency-Key finds the same order, and finds or creates its
 // payment.
-async::task<http::response> buy_product_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> buy_product_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     order_input params;
     params.network = buyer_network(ctx, request);
     params.product_id = site::validate_uuid(body.text("product_id"), "product_id");
     const auto method = body.optional_text("payment_method").value_or("");
-    const auto in = validate_currency(body.text("currency"), "currency");
-    params.expected = parse_money(body.text("amount"), in);
+    const auto order_currency = validate_currency(body.text("currency"), "currency");
+    params.expected = parse_money(body.text("amount"), order_currency);
     if (!params.expected)
         throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
     if (method.empty() && params.expected->parts > 0)
         throw site::invalid("payment_method", "A payment method is required unless the price is 0.");
     params.quantity = body.optional_integer("quantity", 1, max_order_quantity).value_or(1);
     params.tracking_tag = site::normalize_source_tag(body.optional_text("from").value_or(""));
-    const auto opens = body.optional_choice<unlock_mode>("unlock_mode");
+    const auto expected_unlock_mode = body.optional_choice<unlock_mode>("unlock_mode");
     const bool renews = body.optional_flag("renews").value_or(false);
     const auto period = body.optional_text("term");
     if (renews ? period != "month" && period != "year" : period.has_value())
@@ -317,21 +322,23 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
     if (renews) {
         params.shown_renewal_terms = {renewal_terms_key(*period, *params.expected)};
         params.payment_method = method;
-        params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, who));
+        params.renewal_consent = renewal_consent_text(site::page_translator(ctx.pages, viewer));
     }
-    const auto once = request.headers.get("Idempotency-Key");
-    params.order_id = once ? derive_order_id(who, *once,
-                                 title_with_quantity(method + (renews ? " renews" : ""), params.quantity))
-                           : base::new_uuid();
-    params.user_id = who.user_id;
-    params.email = who.email;
-    params.currency = in;
+    const auto idempotency_key = request.headers.get("Idempotency-Key");
+    params.order_id = idempotency_key
+                          ? derive_order_id(viewer, *idempotency_key,
+                                title_with_quantity(method + (renews ? " renews" : ""), params.quantity))
+                          : base::new_uuid();
+    params.user_id = viewer.user_id;
+    params.email = viewer.email;
+    params.currency = order_currency;
 
     bool is_renewable = false;
     const auto placed = co_await ctx.db.transact([&](db::transaction& tx) {
         auto out = place_order(tx, params);
         is_renewable = !out.refusal && (renews || can_order_renew(tx, out.order, method));
-        if (!out.refusal && opens && *opens != out.order.opens) // the rollback takes the order back
+        if (!out.refusal && expected_unlock_mode &&
+            *expected_unlock_mode != out.order.unlock_mode) // the rollback takes the order back
             throw site::request_error(site::error_kind::conflict, "unlock_mode_changed",
                 "The seller has changed how videos unlock.", "unlock_mode");
         return out;
@@ -351,7 +358,8 @@ async::task<http::response> buy_product_route(const context& ctx, http::request&
         {"title", placed.order.title}, {"path", path_of_purchase(order_id)},
         {"state", base::api_name_of(placed.order.state)}, {"quantity", placed.order.quantity},
         {"can_renew", is_renewable},
-        {"unlock_description", unlock_mode_text(site::page_translator(ctx.pages, who), placed.order.opens)},
+        {"unlock_description",
+            unlock_mode_text(site::page_translator(ctx.pages, viewer), placed.order.unlock_mode)},
         {"held_until", placed.order.holds_seats && placed.order.state == order_state::open
                            ? nlohmann::json(base::to_iso8601(placed.order.expires_at))
                            : nlohmann::json()},

@@ -14,7 +14,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::int64_t min_students_to_show = 20;
 constexpr std::int64_t min_reviews_to_show = 5;
@@ -22,12 +22,12 @@ constexpr std::int64_t min_reviews_to_show = 5;
 // Where a click on the seller's contact leads; empty if the contact is no single address, name or number.
 std::string contact_url(std::string contact)
 {
-    const auto only = [&](std::string_view letters) {
+    const auto consists_of = [&](std::string_view letters) {
         return contact.find_first_not_of(letters) == contact.npos;
     };
     if (is_web_url(contact))
         return contact;
-    if (contact.size() > 6 && only("+0123456789 ()-")) {
+    if (contact.size() > 6 && consists_of("+0123456789 ()-")) {
         std::erase_if(contact, [](char c) { return c != '+' && (c < '0' || c > '9'); });
         return "tel:" + contact;
     }
@@ -40,8 +40,8 @@ std::string format_refund_tier(const site::page_translator& tr, const seller_ter
 {
     if (terms.refund_tier_percents[i] == 100)
         return tr.plural(
-            say("Full refund within {n} day"), say("Full refund within {n} days"), terms.refund_tier_days[i]);
-    return tr.plural(say("{percent}% refund within {n} day"), say("{percent}% refund within {n} days"),
+            msg("Full refund within {n} day"), msg("Full refund within {n} days"), terms.refund_tier_days[i]);
+    return tr.plural(msg("{percent}% refund within {n} day"), msg("{percent}% refund within {n} days"),
         terms.refund_tier_days[i], {{"percent", std::to_string(terms.refund_tier_percents[i])}});
 }
 
@@ -61,10 +61,10 @@ std::string path_of_shop(const base::uuid& seller_id)
 
 std::string business_type_label(const site::page_translator& tr, const std::string& kind)
 {
-    return tr.text(kind == "company"           ? say("Company")
-                   : kind == "sole_proprietor" ? say("Sole proprietor")
-                   : kind == "self_employed"   ? say("Self-employed")
-                                               : say("Individual"));
+    return tr.text(kind == "company"           ? msg("Company")
+                   : kind == "sole_proprietor" ? msg("Sole proprietor")
+                   : kind == "self_employed"   ? msg("Self-employed")
+                                               : msg("Individual"));
 }
 
 nlohmann::json landing_page_json(
@@ -81,12 +81,12 @@ nlohmann::json landing_page_json(
                                             : course_cover;
     if (landing.students >= min_students_to_show)
         out["students"] =
-            tr.plural(say("{n} student on Stepik"), say("{n} students on Stepik"), landing.students);
+            tr.plural(msg("{n} student on Stepik"), msg("{n} students on Stepik"), landing.students);
     if (landing.reviews >= min_reviews_to_show) {
         const auto stars = std::to_string(landing.rating_tenths / 10) + (tr.language() == "en" ? "." : ",") +
                            std::to_string(landing.rating_tenths % 10);
-        out["rating"] = tr.plural(say("rated {stars} out of 5 ({n} review)"),
-            say("rated {stars} out of 5 ({n} reviews)"), landing.reviews, {{"stars", stars}});
+        out["rating"] = tr.plural(msg("rated {stars} out of 5 ({n} review)"),
+            msg("rated {stars} out of 5 ({n} reviews)"), landing.reviews, {{"stars", stars}});
     }
     out["has_standing"] = out.contains("students") || out.contains("rating");
     for (const auto& q : parse_faq(landing.texts.questions))
@@ -96,13 +96,13 @@ nlohmann::json landing_page_json(
     out["course_id"] = landing.course_id;
     out["has_questions"] = out.contains("questions");
     for (const auto& allowance : landing.allowances) {
-        auto gives = tr.plural(say("Up to {n} submission per day"), say("Up to {n} submissions per day"),
-            allowance.submissions_per_day);
+        auto allowance_text = tr.plural(msg("Up to {n} submission per day"),
+            msg("Up to {n} submissions per day"), allowance.submissions_per_day);
         if (allowance.due_hours.value_or(0) > 0)
-            gives += " · " + tr.plural(say("feedback within {n} hour"), say("feedback within {n} hours"),
-                                 *allowance.due_hours);
-        out["allowances"].push_back(
-            {{"gives", gives}, {"package", landing.allowances.size() > 1 ? allowance.title : std::string()}});
+            allowance_text += " · " + tr.plural(msg("feedback within {n} hour"),
+                                          msg("feedback within {n} hours"), *allowance.due_hours);
+        out["allowances"].push_back({{"gives", allowance_text},
+            {"package", landing.allowances.size() > 1 ? allowance.title : std::string()}});
     }
     return out;
 }
@@ -122,11 +122,12 @@ nlohmann::json legal_details_json(
     out["offer_link"] = is_web_url(terms->offer) ? terms->offer : path + "#offer";
     out["privacy_link"] = is_web_url(terms->privacy) ? terms->privacy : path + "#privacy";
     out["money_back"] =
-        terms->refund_tier_days.empty() ? tr.text(say("Refund policy")) : format_refund_tier(tr, *terms, 0);
+        terms->refund_tier_days.empty() ? tr.text(msg("Refund policy")) : format_refund_tier(tr, *terms, 0);
     return out;
 }
 
-async::task<http::response> seller_terms_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> seller_terms_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto seller_id = site::path_uuid(request, "seller");
     std::optional<seller_terms> terms;
@@ -136,7 +137,7 @@ async::task<http::response> seller_terms_page(const context& ctx, http::request&
     });
     if (!found)
         throw site::not_found("Seller not found.");
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto data = legal_details_json(tr, *found, terms);
     if (terms) {
         data["offer"] = legal_document_json(terms->offer);
@@ -146,7 +147,7 @@ async::task<http::response> seller_terms_page(const context& ctx, http::request&
             data["scale"].push_back(format_refund_tier(tr, *terms, i));
         data["has_scale"] = !terms->refund_tier_days.empty();
     }
-    co_return to_response(ctx.pages.render_content("seller_terms", data, reader_of(who)));
+    co_return to_response(ctx.pages.render_content("seller_terms", data, reader_of(viewer)));
 }
 
 async::task<http::response> serve_product_image(const context& ctx, http::request& request, const visitor&)

@@ -28,8 +28,9 @@ nlohmann::json legal_details_json(
     const site::page_translator& tr, const seller& shop, const std::optional<seller_terms>& terms);
 
 // The seller's legal details, terms of sale, refund policy and privacy policy.
-async::task<http::response> seller_terms_page(const context& ctx, http::request& request, const visitor& who);
+async::task<http::response> seller_terms_page(
+    const context& ctx, http::request& request, const visitor& viewer);
 async::task<http::response> serve_product_image(
-    const context& ctx, http::request& request, const visitor& who);
+    const context& ctx, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::billing

@@ -42,7 +42,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // How the buyer has come to the order's page.
 enum class checkout_return
@@ -56,14 +56,14 @@ struct purchase_view
 {
     billing::order order;
     paid_order_view after;
-    money left; // to be paid
+    money remaining; // to be paid
     std::vector<payment> payments;
     std::vector<refund> refunds;
     std::vector<std::string> payment_methods; // for the amount still due
     std::vector<currency_option> in_other_currencies;
-    checkout_return came = checkout_return::other;
-    std::optional<product> what;
-    order_contents bought;
+    checkout_return return_kind = checkout_return::other;
+    std::optional<billing::product> product;
+    order_contents contents;
     std::vector<item_description> items;
     std::optional<seller> sold_by;
     std::string stream_path; // of the stream whose offer led here
@@ -89,14 +89,14 @@ struct purchase_view
         return subscribed ? subscribed->grace_ends_at.value_or(order.expires_at) : order.expires_at;
     }
 
-    bool allows_custom_amount() const { return what && what->allows_custom_amount; }
+    bool allows_custom_amount() const { return product && product->allows_custom_amount; }
     purchase_status current_status() const
     {
         purchase_state state;
         state.order = order.state;
         if (!payments.empty())
             state.last = payments.front().state;
-        state.is_partially_paid = left.parts > 0 && left != order.total;
+        state.is_partially_paid = remaining.parts > 0 && remaining != order.total;
         state.is_term_over = order.ends_at && *order.ends_at <= base::now();
         state.is_owned = is_owned;
         return purchase_status_of(state);
@@ -115,34 +115,34 @@ struct purchase_view
     }
 };
 
-purchase_view load_purchase_view(db::transaction& tx, const visitor& who, const base::uuid& order_id)
+purchase_view load_purchase_view(db::transaction& tx, const visitor& viewer, const base::uuid& order_id)
 {
     purchase_view out;
-    out.order = load_own_order(tx, who, order_id);
+    out.order = load_own_order(tx, viewer, order_id);
     out.after = load_paid_order_view(tx, out.order);
-    out.left = amount_due(tx, out.order);
+    out.remaining = amount_due(tx, out.order);
     out.payments = list_order_payments(tx, order_id);
     out.refunds = list_order_refunds(tx, order_id);
-    const bool is_allowed = !is_in_mini_app(who) || out.order.total.currency == currency::stars;
+    const bool is_allowed = !is_in_mini_app(viewer) || out.order.total.currency == currency::stars;
     if (out.order.state == order_state::open && is_allowed)
-        out.payment_methods = list_payment_methods(tx, out.order.seller_id, who.user_id, out.left);
-    if (!who.roles.empty())
+        out.payment_methods = list_payment_methods(tx, out.order.seller_id, viewer.user_id, out.remaining);
+    if (!viewer.roles.empty())
         out.in_test_mode = providers_in_test_mode(tx, out.order.seller_id);
     if (out.order.holds_seats)
         std::erase_if(out.payment_methods, is_slow_payment_method);
-    out.in_other_currencies = other_currency_options(tx, out.order, who);
-    if (out.order.email.empty() && who.email.empty())
+    out.in_other_currencies = other_currency_options(tx, out.order, viewer);
+    if (out.order.email.empty() && viewer.email.empty())
         std::erase_if(out.payment_methods, provider_needs_email);
-    out.what = find_product(tx, out.order.product_id);
-    if (out.what && !out.what->listing_path.empty() && !out.what->event_starts_at)
+    out.product = find_product(tx, out.order.product_id);
+    if (out.product && !out.product->listing_path.empty() && !out.product->event_starts_at)
         out.is_event_cancelled = is_event_cancelled(tx, out.order.product_id);
-    out.bought = load_order_contents(tx, order_id);
-    if (out.what && out.what->is_sold_per_unit)
-        out.items = load_item_descriptions(tx, out.order.product_id, who.user_id);
-    if (requires_passed_lessons(out.order.opens))
+    out.contents = load_order_contents(tx, order_id);
+    if (out.product && out.product->is_sold_per_unit)
+        out.items = load_item_descriptions(tx, out.order.product_id, viewer.user_id);
+    if (requires_passed_lessons(out.order.unlock_mode))
         out.to_enrol = find_missing_enrollment(tx, order_id);
     if (out.order.state == order_state::open)
-        out.waitlist_entries = list_waitlist_entries(tx, who.user_id, out.order.product_id);
+        out.waitlist_entries = list_waitlist_entries(tx, viewer.user_id, out.order.product_id);
     if (out.order.subscription_id)
         out.subscribed = find_subscription(tx, *out.order.subscription_id);
     if (out.order.state == order_state::open)
@@ -185,17 +185,17 @@ bool shows_refund_message(const purchase_view& view)
 status_message refund_message(const site::page_translator& tr, const purchase_view& view)
 {
     const auto closed = view.allows_custom_amount()
-                            ? tr.text(say("The seller has refunded your payment."))
-                            : tr.text(say("You no longer have access to this purchase."));
+                            ? tr.text(msg("The seller has refunded your payment."))
+                            : tr.text(msg("You no longer have access to this purchase."));
     if (view.order.is_free())
-        return {tr.text(say("The order was cancelled")), tr.text(say("No payment is due."))};
+        return {tr.text(msg("The order was cancelled")), tr.text(msg("No payment is due."))};
     if (!shows_refund_message(view))
-        return {tr.text(say("Refund")), closed};
+        return {tr.text(msg("Refund")), closed};
     const texts::values amount{{"amount", format_money(view.refunds.front().amount, tr.language())}};
     if (view.refunds.front().state == refund_state::returned)
-        return {tr.text(say("{amount} refunded"), amount), closed};
-    return {tr.text(say("Your refund of {amount} is on its way"), amount),
-        tr.text(say("It may take a few days to appear on your statement.")) + " " + closed};
+        return {tr.text(msg("{amount} refunded"), amount), closed};
+    return {tr.text(msg("Your refund of {amount} is on its way"), amount),
+        tr.text(msg("It may take a few days to appear on your statement.")) + " " + closed};
 }
 
 std::string refund_status_text(
@@ -206,17 +206,17 @@ std::string refund_status_text(
     case refund_state::decided:
     case refund_state::sent:
         return tr.text(
-            say("Your refund of {amount} is on its way. It may take a few days to arrive."), amount);
+            msg("Your refund of {amount} is on its way. It may take a few days to arrive."), amount);
     case refund_state::returned:
         return tr.text(
             refund.detail == never_arrived
-                ? say("The seller recorded {amount} by mistake. This money did not arrive, so it is not refunded.")
-                : say("{amount} was refunded to you."),
+                ? msg("The seller recorded {amount} by mistake. This money did not arrive, so it is not refunded.")
+                : msg("{amount} was refunded to you."),
             amount);
     case refund_state::stuck:
         break;
     }
-    auto out = tr.text(say("The seller will refund {amount} manually and contact you."), amount);
+    auto out = tr.text(msg("The seller will refund {amount} manually and contact you."), amount);
     if (view.sold_by && !view.sold_by->contact.empty())
         out += " " + view.sold_by->contact;
     return out;
@@ -225,15 +225,15 @@ std::string refund_status_text(
 // How the buyer gets what was paid for.
 std::string access_instructions(const site::page_translator& tr, const purchase_view& view)
 {
-    if (view.order.opens != unlock_mode::no_videos)
-        return unlock_mode_text(tr, view.order.opens);
+    if (view.order.unlock_mode != unlock_mode::no_videos)
+        return unlock_mode_text(tr, view.order.unlock_mode);
     const auto is_shown_below = [](const content_view& p) { return !p.confirmation_path.empty(); };
-    if (!view.bought.goods.empty() && std::ranges::all_of(view.bought.goods, is_shown_below))
+    if (!view.contents.goods.empty() && std::ranges::all_of(view.contents.goods, is_shown_below))
         return {};
     if (view.items.empty())
-        return tr.text(say("Your purchase is ready to use."));
+        return tr.text(msg("Your purchase is ready to use."));
     if (view.after.refund.is_used && !view.allows_custom_amount())
-        return tr.text(say("You have used this purchase."));
+        return tr.text(msg("You have used this purchase."));
     const auto& first = view.items.front();
     return tr.text(first.note.empty() ? first.description : first.note);
 }
@@ -241,99 +241,99 @@ std::string access_instructions(const site::page_translator& tr, const purchase_
 std::string deadline_text(
     const site::page_translator& tr, const purchase_view& view, std::string_view without_seats)
 {
-    return tr.text(view.order.holds_seats ? say("Your seat is reserved until {by}.") : without_seats,
+    return tr.text(view.order.holds_seats ? msg("Your seat is reserved until {by}.") : without_seats,
         {{"by", tr.format_event_time(view.due_by())}});
 }
 
 status_message awaiting_payment_message(const site::page_translator& tr, const purchase_view& view)
 {
     if (!view.payments.front().payment_instructions.empty())
-        return {tr.text(say("Waiting for your transfer")),
+        return {tr.text(msg("Waiting for your transfer")),
             tr.text(
                 view.allows_custom_amount()
-                    ? say("The seller usually receives a transfer within one business day.")
-                    : say("You get access as soon as the seller receives the transfer, usually within one business "
+                    ? msg("The seller usually receives a transfer within one business day.")
+                    : msg("You get access as soon as the seller receives the transfer, usually within one business "
                           "day."))};
-    if (view.came == checkout_return::cancelled)
-        return {tr.text(say("Payment not completed")),
-            deadline_text(tr, view, say("You can pay for this order until {by}."))};
-    if (view.came == checkout_return::back)
-        return {tr.text(say("Not paid yet")),
-            deadline_text(tr, view, say("You can pay for this order until {by}.")) + " " +
-                tr.text(say("If you have just paid, this page will update in a few seconds."))};
-    return {tr.text(say("Waiting for your payment")),
+    if (view.return_kind == checkout_return::cancelled)
+        return {tr.text(msg("Payment not completed")),
+            deadline_text(tr, view, msg("You can pay for this order until {by}."))};
+    if (view.return_kind == checkout_return::back)
+        return {tr.text(msg("Not paid yet")),
+            deadline_text(tr, view, msg("You can pay for this order until {by}.")) + " " +
+                tr.text(msg("If you have just paid, this page will update in a few seconds."))};
+    return {tr.text(msg("Waiting for your payment")),
         tr.text(view.allows_custom_amount()
-                    ? say("If you have just paid, this page will update in a few seconds.")
-                    : say("Already paid? Your purchase will appear here in a few seconds."))};
+                    ? msg("If you have just paid, this page will update in a few seconds.")
+                    : msg("Already paid? Your purchase will appear here in a few seconds."))};
 }
 
 status_message purchase_status_message(
     const site::page_translator& tr, const purchase_view& view, purchase_status stage)
 {
-    const auto left = format_money(view.left, tr.language());
+    const auto amount_left = format_money(view.remaining, tr.language());
     const auto by = tr.format_event_time(view.due_by());
     switch (stage) {
     case purchase_status::needs_payment_method:
-        return {tr.text(say("Ready for payment")), deadline_text(tr, view, say("Payment is due by {by}."))};
+        return {tr.text(msg("Ready for payment")), deadline_text(tr, view, msg("Payment is due by {by}."))};
     case purchase_status::preparing:
         if (view.payments.front().is_automatic)
-            return {tr.text(say("Renewing your subscription")),
-                tr.text(say("Your payment of {amount} is being processed."), {{"amount", left}})};
-        return {tr.text(say("One moment…")),
+            return {tr.text(msg("Renewing your subscription")),
+                tr.text(msg("Your payment of {amount} is being processed."), {{"amount", amount_left}})};
+        return {tr.text(msg("One moment…")),
             tr.text(
                 view.is_provider_slow()
-                    ? say("The payment provider is not responding. We are retrying, and the payment button will "
+                    ? msg("The payment provider is not responding. We are retrying, and the payment button will "
                           "appear here.")
-                    : say("Opening the payment page."))};
+                    : msg("Opening the payment page."))};
     case purchase_status::awaiting_payment:
         return awaiting_payment_message(tr, view);
     case purchase_status::payment_failed:
-        return {tr.text(say("Payment failed")),
+        return {tr.text(msg("Payment failed")),
             tr.text(payment_failure_text(view.payments.front().detail)) + " " +
-                tr.text(say("You have not been charged.")) +
+                tr.text(msg("You have not been charged.")) +
                 (view.order.holds_seats || view.subscribed
-                        ? " " + deadline_text(tr, view, say("Payment is due by {by}."))
+                        ? " " + deadline_text(tr, view, msg("Payment is due by {by}."))
                         : "")};
     case purchase_status::partially_paid:
-        return {tr.text(say("{amount} still due"), {{"amount", left}}),
-            tr.text(say("We received part of your payment. Pay the rest by {by}, or it will be refunded."),
+        return {tr.text(msg("{amount} still due"), {{"amount", amount_left}}),
+            tr.text(msg("We received part of your payment. Pay the rest by {by}, or it will be refunded."),
                 {{"by", by}})};
     case purchase_status::active:
         if (view.is_event_cancelled)
-            return {tr.text(say("Event cancelled")),
-                view.order.total.parts > 0 ? tr.text(say("The seller has not refunded this order yet."))
+            return {tr.text(msg("Event cancelled")),
+                view.order.total.parts > 0 ? tr.text(msg("The seller has not refunded this order yet."))
                                            : ""};
         if (view.order.begins_at && *view.order.begins_at > tr.now())
-            return {tr.text(say("Paid")), tr.text(say("Your renewal starts on {day}."),
+            return {tr.text(msg("Paid")), tr.text(msg("Your renewal starts on {day}."),
                                               {{"day", tr.format_day(*view.order.begins_at)}})};
-        return {tr.text(view.order.is_complimentary   ? say("A gift for you")
-                        : view.order.is_free()        ? say("Order confirmed")
-                        : view.allows_custom_amount() ? say("Payment received. Thank you!")
-                                                      : say("Payment successful")),
+        return {tr.text(view.order.is_complimentary   ? msg("A gift for you")
+                        : view.order.is_free()        ? msg("Order confirmed")
+                        : view.allows_custom_amount() ? msg("Payment received. Thank you!")
+                                                      : msg("Payment successful")),
             access_instructions(tr, view)};
     case purchase_status::access_expired:
         if (view.subscribed && !view.subscribed->is_cancelled())
-            return {tr.text(say("Paid")), tr.text(say("This order paid for access until {day}."),
+            return {tr.text(msg("Paid")), tr.text(msg("This order paid for access until {day}."),
                                               {{"day", tr.format_last_day(*view.order.ends_at)}})};
-        return {tr.text(say("Your access has expired")),
-            tr.text(say("You had access until {day}."), {{"day", tr.format_last_day(*view.order.ends_at)}})};
+        return {tr.text(msg("Your access has expired")),
+            tr.text(msg("You had access until {day}."), {{"day", tr.format_last_day(*view.order.ends_at)}})};
     case purchase_status::already_owned:
-        return {tr.text(say("You already own this")),
+        return {tr.text(msg("You already own this")),
             shows_refund_message(view)
                 ? refund_status_text(tr, view.refunds.front(), view)
-                : tr.text(say("No payment is due. If you paid again, that payment will be refunded."))};
+                : tr.text(msg("No payment is due. If you paid again, that payment will be refunded."))};
     case purchase_status::order_expired:
-        if (view.what && !view.what->listing_path.empty() && !view.what->is_purchasable())
-            return {tr.text(say("This product is no longer on sale.")),
-                tr.text(say("No payment is due. If you already paid, you will be refunded automatically."))};
-        return {tr.text(say("This order has expired")),
+        if (view.product && !view.product->listing_path.empty() && !view.product->is_purchasable())
+            return {tr.text(msg("This product is no longer on sale.")),
+                tr.text(msg("No payment is due. If you already paid, you will be refunded automatically."))};
+        return {tr.text(msg("This order has expired")),
             tr.text(
                 view.order.holds_seats
-                    ? say("Your seat is no longer reserved. If your payment is still processing, we will accept it "
+                    ? msg("Your seat is no longer reserved. If your payment is still processing, we will accept it "
                           "if a seat is available, or refund it otherwise.")
-                    : say("If your payment is still processing, we will accept it and update this page."))};
+                    : msg("If your payment is still processing, we will accept it and update this page."))};
     case purchase_status::cancelled:
-        return {tr.text(say("The order was cancelled")), tr.text(say("No payment is due."))};
+        return {tr.text(msg("The order was cancelled")), tr.text(msg("No payment is due."))};
     case purchase_status::refunded:
         return refund_message(tr, view);
     }
@@ -354,15 +354,16 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
     for (const auto& method : options)
         out.push_back(
             {{"payment_method", method}, {"how", payment_method_label(tr, method, view.in_test_mode)},
-                {"sum", format_money(view.left, tr.language())}});
+                {"sum", format_money(view.remaining, tr.language())}});
     for (const auto& other : view.in_other_currencies) {
-        auto how = payment_method_label(tr, other.option.provider, view.in_test_mode);
+        auto method_label = payment_method_label(tr, other.option.provider, view.in_test_mode);
         if (view.order.has_renewal_consent) // the buyer has agreed to no price in this currency
-            how = tr.text(view.order.is_renewal()
-                              ? say("{method}. One payment. Later renewals use your saved payment method.")
-                              : say("{method}. One payment, without automatic renewal."),
-                {{"method", how}});
-        out.push_back({{"payment_method", other.option.form_key()}, {"how", how},
+            method_label =
+                tr.text(view.order.is_renewal()
+                            ? msg("{method}. One payment. Later renewals use your saved payment method.")
+                            : msg("{method}. One payment, without automatic renewal."),
+                    {{"method", method_label}});
+        out.push_back({{"payment_method", other.option.form_key()}, {"how", method_label},
             {"sum", format_money(other.option.price, tr.language())}});
     }
     return out;
@@ -371,18 +372,18 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
 // Refund reasons are worded for staff. One of them speaks of the buyer in the third person, so reword it.
 std::string_view buyer_refund_reason(const refund& refund)
 {
-    return refund.reason == refund_reason_label(auto_refund_reason::owned) ? say("You already owned this")
+    return refund.reason == refund_reason_label(auto_refund_reason::owned) ? msg("You already owned this")
                                                                            : std::string_view(refund.reason);
 }
 
 std::string reorder_path(const order& order)
 {
-    checkout_fields entered;
+    checkout_fields checkout;
     if (!order.paid_at) { // repeats the order that was not paid in time
-        entered.quantity = order.quantity;
-        entered.tracking_tag = order.tracking_tag;
+        checkout.quantity = order.quantity;
+        checkout.tracking_tag = order.tracking_tag;
     }
-    return checkout_path(order.product_id, entered);
+    return checkout_path(order.product_id, checkout);
 }
 
 // Says whether the purchase renews, wherever the buyer has agreed to that.
@@ -400,16 +401,16 @@ void add_renewal_data(nlohmann::json& data, const site::page_translator& tr, con
     if (const auto method = std::ranges::find_if(view.payment_methods, renews);
         method != view.payment_methods.end())
         data["renewal_note"] =
-            tr.text(say("{method}: your payment method will be saved, and charged {price} until you cancel."),
+            tr.text(msg("{method}: your payment method will be saved, and charged {price} until you cancel."),
                 {{"method", payment_method_label(tr, *method)},
                     {"price", format_recurring_price(tr, view.order.full_price, view.order.term)}});
     else if (view.order.has_renewal_consent && !view.subscribed &&
              (is_open || view.order.state == order_state::paid))
-        data["renewal_note"] = tr.text(say("This purchase does not renew automatically."));
+        data["renewal_note"] = tr.text(msg("This purchase does not renew automatically."));
 }
 
-void add_payment_data(
-    nlohmann::json& data, const site::page_translator& tr, const purchase_view& view, bool leads_on)
+void add_payment_data(nlohmann::json& data, const site::page_translator& tr, const purchase_view& view,
+    bool forwards_to_provider)
 {
     const auto stage = view.current_status();
     if (stage == purchase_status::awaiting_payment) {
@@ -419,7 +420,7 @@ void add_payment_data(
         data["pay_lines"] = non_empty_lines(latest_payment.payment_instructions);
         data["by"] = tr.format_event_time(view.due_by());
         data["holds_seats"] = view.order.holds_seats;
-        data["leads_on"] = leads_on && !latest_payment.pay_url.empty();
+        data["forwards_to_provider"] = forwards_to_provider && !latest_payment.pay_url.empty();
     }
     // A buyer who has chosen a payment method may still switch to another.
     const bool can_change =
@@ -434,38 +435,40 @@ void add_payment_data(
             data["first"].push_back(options.front());
         options.erase(options.begin());
     }
-    const bool has_left = stage == purchase_status::awaiting_payment && view.came != checkout_return::other &&
+    const bool has_left = stage == purchase_status::awaiting_payment &&
+                          view.return_kind != checkout_return::other &&
                           !view.payments.front().pay_url.empty();
     data["has_left"] = has_left;
     data["shows_others"] = has_left || stage == purchase_status::payment_failed;
-    data["came"] = view.came == checkout_return::cancelled ? "cancelled"
-                   : view.came == checkout_return::back    ? "back"
-                                                           : "";
+    data["came"] = view.return_kind == checkout_return::cancelled ? "cancelled"
+                   : view.return_kind == checkout_return::back    ? "back"
+                                                                  : "";
     data["no_payment_method"] = can_pay && data["first"].empty();
     data["has_others"] = !options.empty();
     data["others"] = std::move(options);
 }
 
-nlohmann::json purchase_page_data(const site::page_translator& tr, const purchase_view& view, bool leads_on)
+nlohmann::json purchase_page_data(
+    const site::page_translator& tr, const purchase_view& view, bool forwards_to_provider)
 {
     const auto stage = view.current_status();
     const auto message = purchase_status_message(tr, view, stage);
     const auto path = path_of_purchase(view.order.order_id);
     nlohmann::json data{{"title", title_with_quantity(view.order.title, view.order.quantity)},
         {"heading", message.heading}, {"sentence", message.sentence}, {"path", path},
-        {"number", std::to_string(view.order.number)}, {"left", format_money(view.left, tr.language())},
+        {"number", std::to_string(view.order.number)}, {"left", format_money(view.remaining, tr.language())},
         {"price", format_price(tr, view.order.total)}, {"waits", is_awaiting_provider(stage)},
         {"is_open", stage == purchase_status::active && !view.is_event_cancelled},
         {"is_complimentary", view.order.is_complimentary}, {"is_test", view.order.is_test},
         {"is_tip", view.allows_custom_amount()}};
-    add_payment_data(data, tr, view, leads_on);
+    add_payment_data(data, tr, view, forwards_to_provider);
     if (view.allows_custom_amount())
-        data["back"] = {{"action_path", view.what->listing_path}, {"what", view.what->listing_title}};
+        data["back"] = {{"action_path", view.product->listing_path}, {"what", view.product->listing_title}};
     else if (stage == purchase_status::active || stage == purchase_status::already_owned) {
-        if (!view.bought.lessons.empty())
-            data["to_videos"] = path_to_videos(view.bought.lessons);
+        if (!view.contents.lessons.empty())
+            data["to_videos"] = path_to_videos(view.contents.lessons);
         data["order_id"] = base::to_string(view.order.order_id);
-        data["goods"] = item_links_json(tr, view.bought.goods);
+        data["goods"] = item_links_json(tr, view.contents.goods);
     }
     data["stream_path"] = view.stream_path;
     if (view.to_enrol)
@@ -475,8 +478,8 @@ nlohmann::json purchase_page_data(const site::page_translator& tr, const purchas
                          stage == purchase_status::order_expired || stage == purchase_status::cancelled ||
                          stage == purchase_status::refunded;
     const bool is_renewing = view.subscribed && !view.subscribed->is_cancelled();
-    if (is_past && !is_renewing && !view.is_owned && view.what && view.what->is_purchasable() &&
-        !view.what->is_restricted && !view.allows_custom_amount())
+    if (is_past && !is_renewing && !view.is_owned && view.product && view.product->is_purchasable() &&
+        !view.product->is_restricted && !view.allows_custom_amount())
         data["again"] = reorder_path(view.order);
     data["wants_again"] = stage == purchase_status::access_expired || stage == purchase_status::order_expired;
     if (view.order.ends_at && stage == purchase_status::active)
@@ -502,21 +505,22 @@ std::string order_status_label(const site::page_translator& tr, const order& ord
 {
     switch (order.state) {
     case order_state::open:
-        return tr.text(say("awaiting payment"));
+        return tr.text(msg("awaiting payment"));
     case order_state::paid:
         if (order.returned > 0)
             return format_refunded_items(tr, order);
         if (!order.ends_at) // a ticket, a tip or a homework review has no term, but does not last for life
-            return tr.text(order.opens == unlock_mode::no_videos ? say("confirmed") : say("Lifetime access"));
+            return tr.text(
+                order.unlock_mode == unlock_mode::no_videos ? msg("confirmed") : msg("Lifetime access"));
         return *order.ends_at > tr.now() || order.subscription_id
-                   ? tr.text(say("until {day}"), {{"day", tr.format_last_day(*order.ends_at)}})
-                   : tr.text(say("access expired on {day}"), {{"day", tr.format_last_day(*order.ends_at)}});
+                   ? tr.text(msg("until {day}"), {{"day", tr.format_last_day(*order.ends_at)}})
+                   : tr.text(msg("access expired on {day}"), {{"day", tr.format_last_day(*order.ends_at)}});
     case order_state::expired:
-        return tr.text(say("unpaid"));
+        return tr.text(msg("unpaid"));
     case order_state::cancelled:
-        return tr.text(say("cancelled"));
+        return tr.text(msg("cancelled"));
     case order_state::refunded:
-        return tr.text(say("refunded"));
+        return tr.text(msg("refunded"));
     }
     return {};
 }
@@ -525,7 +529,7 @@ nlohmann::json purchase_row_json(const site::page_translator& tr, const order& o
 {
     const auto path = path_of_purchase(order.order_id);
     return {{"path", path}, {"title", title_with_quantity(order.title, order.quantity)},
-        {"price", order.is_complimentary ? tr.text(say("gift")) : format_price(tr, order.total)},
+        {"price", order.is_complimentary ? tr.text(msg("gift")) : format_price(tr, order.total)},
         {"state", with_test_suffix(tr, order_status_label(tr, order), order.is_test)},
         {"to_pay", order.state == order_state::open},
         {"is_active", order.state == order_state::paid && (!order.ends_at || *order.ends_at > tr.now())},
@@ -540,21 +544,21 @@ std::string path_of_purchase(const base::uuid& order_id)
     return "/purchases/" + base::to_string(order_id);
 }
 
-order load_own_order(db::transaction& tx, const visitor& who, const base::uuid& order_id)
+order load_own_order(db::transaction& tx, const visitor& viewer, const base::uuid& order_id)
 {
     auto found = find_order(tx, order_id);
-    if (!found || found->user_id != who.user_id)
+    if (!found || found->user_id != viewer.user_id)
         throw site::not_found("Purchase not found.");
     return std::move(*found);
 }
 
-async::task<bool> needs_own_sign_in_method(const context& ctx, const visitor& who, base::uuid product_id)
+async::task<bool> needs_own_sign_in_method(const context& ctx, const visitor& viewer, base::uuid product_id)
 {
-    if (who.auth.signed_in_by != "code" &&
-        who.auth.signed_in_by != "staff_link") // only these sessions can come from another author
+    if (viewer.auth.signed_in_by != "code" &&
+        viewer.auth.signed_in_by != "staff_link") // only these sessions can come from another author
         co_return false;
     co_return co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return other_author_can_sign_in(tx, who.session_id, product_id); });
+        [&](db::transaction& tx) { return other_author_can_sign_in(tx, viewer.session_id, product_id); });
 }
 
 http::response redirect_to_sign_in_setup(const std::string& next)
@@ -564,54 +568,56 @@ http::response redirect_to_sign_in_setup(const std::string& next)
 
 // A buyer who returns from the provider wants the result at once, so we ask the provider. The page also polls
 // every few seconds (?again); those requests only read our database.
-async::task<http::response> purchase_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> purchase_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
-    auto body = [&](db::transaction& tx) { return load_purchase_view(tx, who, order_id); };
+    auto body = [&](db::transaction& tx) { return load_purchase_view(tx, viewer, order_id); };
     auto view = co_await ctx.db.snapshot(body);
-    const bool leads_on = request.query.get("pay").has_value();
-    const bool comes_back = !leads_on && !request.query.get("again") && !is_in_mini_app(who);
+    const bool forwards_to_provider = request.query.get("pay").has_value();
+    const bool is_return_from_provider =
+        !forwards_to_provider && !request.query.get("again") && !is_in_mini_app(viewer);
     // A payment is polled at most once a second, so we may have to wait.
-    for (int attempts = 0; comes_back && attempts < 4 && view.may_have_paid(); ++attempts) {
+    for (int attempts = 0; is_return_from_provider && attempts < 4 && view.may_have_paid(); ++attempts) {
         const bool has_asked = co_await ctx.payments.poll_payment_now(view.payments.front().payment_id);
         view = co_await ctx.db.snapshot(body);
         if (has_asked)
             break;
     }
     if (view.order.state == order_state::open) { // the page has the provider's link, or the bank details
-        const bool is_lent = co_await needs_own_sign_in_method(ctx, who, view.order.product_id);
-        if (is_lent)
+        const bool needs_sign_in_method =
+            co_await needs_own_sign_in_method(ctx, viewer, view.order.product_id);
+        if (needs_sign_in_method)
             co_return redirect_to_sign_in_setup(path_of_purchase(order_id));
     }
     if (request.query.get("cancelled"))
-        view.came = checkout_return::cancelled;
-    else if (comes_back || request.query.get("back"))
-        view.came = checkout_return::back;
-    const site::page_translator tr(ctx.pages, who);
-    auto data = purchase_page_data(tr, view, leads_on);
-    data["in_app"] = is_in_mini_app(who);
-    if (is_in_mini_app(who) && view.order.total.currency != currency::stars && view.left.parts > 0) {
+        view.return_kind = checkout_return::cancelled;
+    else if (is_return_from_provider || request.query.get("back"))
+        view.return_kind = checkout_return::back;
+    const site::page_translator tr(ctx.pages, viewer);
+    auto data = purchase_page_data(tr, view, forwards_to_provider);
+    data["in_app"] = is_in_mini_app(viewer);
+    if (is_in_mini_app(viewer) && view.order.total.currency != currency::stars && view.remaining.parts > 0) {
         data["on_site"] = ctx.site_url + path_of_purchase(order_id); // Telegram allows only Stars in the app
         for (const auto* method : {"pay_url", "no_payment_method"})
             data.erase(method);
     }
-    co_return to_response(ctx.pages.render_content("purchase", data, reader_of(who)));
+    co_return to_response(ctx.pages.render_content("purchase", data, reader_of(viewer)));
 }
 
-async::task<http::response> purchases_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> purchases_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     std::set<base::uuid> to_renew;
     std::vector<waitlist_entry> entries;
     std::vector<subscription> subscriptions;
     bool asks_about_telegram = false;
     const auto all = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        subscriptions = list_buyer_subscriptions(tx, who.user_id);
-        entries = list_waitlist_entries(tx, who.user_id);
-        to_renew = renewable_products(tx, who.user_id);
-        asks_about_telegram = may_have_bought_in_telegram(tx, who.user_id);
-        return list_buyer_orders(tx, who.user_id);
+        subscriptions = list_buyer_subscriptions(tx, viewer.user_id);
+        entries = list_waitlist_entries(tx, viewer.user_id);
+        to_renew = renewable_products(tx, viewer.user_id);
+        asks_about_telegram = may_have_bought_in_telegram(tx, viewer.user_id);
+        return list_buyer_orders(tx, viewer.user_id);
     });
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{
         {"none", all.empty()}, {"purchases", nlohmann::json::array()}, {"unpaid", nlohmann::json::array()}};
     for (const auto& s : subscriptions) {
@@ -636,7 +642,7 @@ async::task<http::response> purchases_page(const context& ctx, http::request& re
     if (asks_about_telegram)
         data["link_telegram"] = link_telegram_path(request.path);
     data["has_unpaid"] = !data["unpaid"].empty();
-    co_return to_response(ctx.pages.render_content("purchases", data, reader_of(who)));
+    co_return to_response(ctx.pages.render_content("purchases", data, reader_of(viewer)));
 }
 
 } // namespace coursegate::billing

@@ -18,6 +18,6 @@ struct currency_option
 
 // With today's prices. Empty if the order is not open, or if a part of its money has arrived.
 std::vector<currency_option> other_currency_options(
-    db::transaction& tx, const order& order, const site::visitor& who);
+    db::transaction& tx, const order& order, const site::visitor& viewer);
 
 } // namespace coursegate::billing

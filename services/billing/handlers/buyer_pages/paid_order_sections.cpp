@@ -51,21 +51,21 @@ void add_paid_order_data(nlohmann::json& data, const site::page_translator& tr, 
 }
 
 async::task<http::response> handle_refund_request(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
     auto f = site::submitted_form(request);
     const auto reason = f.text("reason");
     f.reject_unread_fields();
     const auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            request_refund(tx, load_own_order(tx, who, order_id).order_id, reason);
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            request_refund(tx, load_own_order(tx, viewer, order_id).order_id, reason);
         }));
     if (error.empty())
         co_return http::response::redirect(path_of_purchase(order_id));
-    const auto heading = ctx.pages.text(who.language, texts::say("The request was not sent"));
+    const auto heading = ctx.pages.text(viewer.language, texts::msg("The request was not sent"));
     co_return to_response(
-        ctx.pages.message_page(heading, error, path_of_purchase(order_id), reader_of(who)), 422);
+        ctx.pages.message_page(heading, error, path_of_purchase(order_id), reader_of(viewer)), 422);
 }
 
 } // namespace coursegate::billing

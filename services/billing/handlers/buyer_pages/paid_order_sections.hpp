@@ -28,6 +28,6 @@ paid_order_view load_paid_order_view(db::transaction& tx, const order& order);
 void add_paid_order_data(nlohmann::json& data, const site::page_translator& tr, const paid_order_view& view);
 
 async::task<http::response> handle_refund_request(
-    const context& ctx, http::request& request, const visitor& who);
+    const context& ctx, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::billing

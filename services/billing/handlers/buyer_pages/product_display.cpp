@@ -15,17 +15,17 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Sort key: the usual currency of the visitor's language, then euros and dollars, then the rest in enum order.
-int currency_rank(currency currency, const site::visitor& who)
+int currency_rank(currency currency, const site::visitor& viewer)
 {
-    if (is_in_mini_app(who))
+    if (is_in_mini_app(viewer))
         return currency == currency::stars ? 0 : 1;
-    const auto own = who.language == "ru"   ? currency::rub
-                     : who.language == "uk" ? currency::uah
-                                            : currency::eur;
-    return currency == own             ? 0
+    const auto local_currency = viewer.language == "ru"   ? currency::rub
+                                : viewer.language == "uk" ? currency::uah
+                                                          : currency::eur;
+    return currency == local_currency  ? 0
            : currency == currency::eur ? 1
            : currency == currency::usd ? 2
                                        : 3 + static_cast<int>(currency);
@@ -33,9 +33,9 @@ int currency_rank(currency currency, const site::visitor& who)
 
 } // namespace
 
-bool is_in_mini_app(const site::visitor& who)
+bool is_in_mini_app(const site::visitor& viewer)
 {
-    return who.auth.signed_in_by == "mini_app";
+    return viewer.auth.signed_in_by == "mini_app";
 }
 
 std::string format_access_term(const site::page_translator& tr, const product& product)
@@ -46,15 +46,15 @@ std::string format_access_term(const site::page_translator& tr, const product& p
             return tr.format_event_time(*product.event_starts_at, product.zone);
         if (product.is_sold_per_unit && product.is_free())
             return {};
-        return tr.text(product.is_sold_per_unit ? say("One-time payment") : say("Lifetime access"));
+        return tr.text(product.is_sold_per_unit ? msg("One-time payment") : msg("Lifetime access"));
     case term::days:
-        return tr.plural(say("{n}-day access"), say("{n}-day access"), product.days);
+        return tr.plural(msg("{n}-day access"), msg("{n}-day access"), product.days);
     case term::until:
-        return tr.text(say("until {day}"), {{"day", tr.format_last_day(*product.until)}});
+        return tr.text(msg("until {day}"), {{"day", tr.format_last_day(*product.until)}});
     case term::month:
-        return tr.text(say("1 month"));
+        return tr.text(msg("1 month"));
     case term::year:
-        return tr.text(say("1 year"));
+        return tr.text(msg("1 year"));
     }
     return {};
 }
@@ -77,11 +77,11 @@ std::string format_content_summary(
         return goods == title ? std::string() : goods;
     std::string length;
     if (seconds >= 90 * 60)
-        length = " · " + tr.plural(say("{n} hour"), say("{n} hours"), (seconds + 1800) / 3600);
+        length = " · " + tr.plural(msg("{n} hour"), msg("{n} hours"), (seconds + 1800) / 3600);
     else if (seconds >= 60)
-        length = " · " + tr.plural(say("{n} minute"), say("{n} minutes"), (seconds + 30) / 60);
-    return (videos > 0 ? tr.plural(say("{n} video"), say("{n} videos"), videos)
-                       : tr.plural(say("{n} lesson"), say("{n} lessons"), lessons)) +
+        length = " · " + tr.plural(msg("{n} minute"), msg("{n} minutes"), (seconds + 30) / 60);
+    return (videos > 0 ? tr.plural(msg("{n} video"), msg("{n} videos"), videos)
+                       : tr.plural(msg("{n} lesson"), msg("{n} lessons"), lessons)) +
            length + (goods.empty() ? "" : " · " + goods);
 }
 
@@ -89,40 +89,40 @@ std::string format_product_gain(const site::page_translator& tr, const product_g
 {
     if (gain.adds_nothing)
         return tr.text(
-            say("You already have access to all of these videos. This purchase adds no new ones."));
+            msg("You already have access to all of these videos. This purchase adds no new ones."));
     if (gain.locked_lessons > 0)
         return tr.text(
-            say("Lessons that the author has locked for you: {n}. This purchase does not unlock them."),
+            msg("Lessons that the author has locked for you: {n}. This purchase does not unlock them."),
             {{"n", tr.number(gain.locked_lessons)}});
     if (gain.new_videos == gain.videos)
         return {};
     if (gain.new_videos > 0)
-        return tr.text(say("New videos for you: {new} of {all}. You already have access to the rest."),
+        return tr.text(msg("New videos for you: {new} of {all}. You already have access to the rest."),
             {{"new", tr.number(gain.new_videos)}, {"all", tr.number(gain.videos)}});
     return tr.text(
         gain.has_new_goods
-            ? say("You already have access to all of these videos. This purchase adds the other items in the bundle.")
-            : say("You can already watch the videos published so far. This purchase covers future access."));
+            ? msg("You already have access to all of these videos. This purchase adds the other items in the bundle.")
+            : msg("You can already watch the videos published so far. This purchase covers future access."));
 }
 
-std::string format_seats_left(const site::page_translator& tr, std::optional<int> left)
+std::string format_seats_left(const site::page_translator& tr, std::optional<int> seats_left)
 {
-    if (!left)
+    if (!seats_left)
         return {};
-    return *left == 0 ? tr.text(say("Sold out"))
-                      : tr.plural(say("{n} seat left"), say("{n} seats left"), *left);
+    return *seats_left == 0 ? tr.text(msg("Sold out"))
+                            : tr.plural(msg("{n} seat left"), msg("{n} seats left"), *seats_left);
 }
 
 std::string format_price(const site::page_translator& tr, const money& price)
 {
-    return price.parts == 0 ? tr.text(say("Free")) : format_money(price, tr.language());
+    return price.parts == 0 ? tr.text(msg("Free")) : format_money(price, tr.language());
 }
 
 std::string format_refunded_items(const site::page_translator& tr, const order& order)
 {
     if (order.returned == 0 || order.state != order_state::paid)
         return {};
-    return tr.text(say("{returned} of {quantity} refunded"),
+    return tr.text(msg("{returned} of {quantity} refunded"),
         {{"returned", std::to_string(order.returned)}, {"quantity", std::to_string(order.quantity)}});
 }
 
@@ -132,16 +132,16 @@ std::string path_of_product(const base::uuid& product_id)
 }
 
 nlohmann::json product_card_json(const site::page_translator& tr, const product& product,
-    const std::vector<content_view>& parts, const site::visitor& who)
+    const std::vector<content_view>& parts, const site::visitor& viewer)
 {
-    std::vector<content_view> own;
-    std::ranges::copy_if(parts, std::back_inserter(own),
-        [&](const content_view& one) { return one.product_id == product.product_id; });
-    const auto* price = preferred_price(product.prices, who);
+    std::vector<content_view> product_parts;
+    std::ranges::copy_if(parts, std::back_inserter(product_parts),
+        [&](const content_view& part) { return part.product_id == product.product_id; });
+    const auto* price = preferred_price(product.prices, viewer);
     return {{"path", path_of_product(product.product_id)}, {"title", product.title},
-        {"size", format_content_summary(tr, own, product.title)}, {"term", format_access_term(tr, product)},
-        {"seats_left", format_seats_left(tr, product.seats_left)},
-        {"cover", own.empty() ? std::string() : own.front().cover},
+        {"size", format_content_summary(tr, product_parts, product.title)},
+        {"term", format_access_term(tr, product)}, {"seats_left", format_seats_left(tr, product.seats_left)},
+        {"cover", product_parts.empty() ? std::string() : product_parts.front().cover},
         {"price", price ? format_price(tr, *price) : std::string()}};
 }
 
@@ -169,14 +169,14 @@ nlohmann::json item_links_json(const site::page_translator& tr, const std::vecto
 std::string payment_method_label(const site::page_translator& tr, std::string_view provider)
 {
     if (provider == "yookassa")
-        return tr.text(say("Card or SBP via YooKassa"));
+        return tr.text(msg("Card or SBP via YooKassa"));
     if (provider == "stripe")
-        return tr.text(say("Card issued outside Russia, via Stripe"));
+        return tr.text(msg("Card issued outside Russia, via Stripe"));
     if (provider == "crypto_pay")
-        return tr.text(say("Cryptocurrency via Crypto Bot in Telegram"));
+        return tr.text(msg("Cryptocurrency via Crypto Bot in Telegram"));
     if (provider == "stars")
-        return tr.text(say("Pay with Telegram Stars"));
-    return tr.text(say("Pay by bank transfer"));
+        return tr.text(msg("Pay with Telegram Stars"));
+    return tr.text(msg("Pay by bank transfer"));
 }
 
 std::string payment_method_label(
@@ -185,13 +185,13 @@ std::string payment_method_label(
     auto method = payment_method_label(tr, provider);
     if (std::ranges::count(in_test_mode, provider) == 0)
         return method;
-    return tr.text(say("{payment_method}. Test mode: only staff see this payment method."),
+    return tr.text(msg("{payment_method}. Test mode: only staff see this payment method."),
         {{"payment_method", method}});
 }
 
 std::string with_test_suffix(const site::page_translator& tr, const std::string& text, bool is_test)
 {
-    return is_test ? tr.text(say("{text} (test)"), {{"text", text}}) : text;
+    return is_test ? tr.text(msg("{text} (test)"), {{"text", text}}) : text;
 }
 
 std::vector<std::string> non_empty_lines(const std::string& text)
@@ -231,27 +231,27 @@ payment_option payment_option::from_form_key(const std::string& key)
 }
 
 std::vector<payment_option> list_payment_options(db::transaction& tx, const base::uuid& seller_id,
-    const std::vector<money>& prices, const site::visitor& who, bool runs_out)
+    const std::vector<money>& prices, const site::visitor& viewer, bool has_limited_seats)
 {
     std::vector<payment_option> out;
     for (const auto& price : prices) {
         if (price.parts == 0)
             return {{{}, price}};
-        if (is_in_mini_app(who) && price.currency != currency::stars)
+        if (is_in_mini_app(viewer) && price.currency != currency::stars)
             continue;
-        for (const auto& provider : list_payment_methods(tx, seller_id, who.user_id, price))
-            if (!runs_out || !is_slow_payment_method(provider))
+        for (const auto& provider : list_payment_methods(tx, seller_id, viewer.user_id, price))
+            if (!has_limited_seats || !is_slow_payment_method(provider))
                 out.push_back({provider, price});
     }
     std::ranges::stable_sort(
-        out, {}, [&](const payment_option& option) { return currency_rank(option.price.currency, who); });
+        out, {}, [&](const payment_option& option) { return currency_rank(option.price.currency, viewer); });
     return out;
 }
 
-const money* preferred_price(const std::vector<money>& prices, const site::visitor& who)
+const money* preferred_price(const std::vector<money>& prices, const site::visitor& viewer)
 {
     const auto found = std::ranges::min_element(
-        prices, {}, [&](const money& amount) { return currency_rank(amount.currency, who); });
+        prices, {}, [&](const money& amount) { return currency_rank(amount.currency, viewer); });
     return found == prices.end() ? nullptr : &*found;
 }
 

@@ -17,7 +17,7 @@
 namespace coursegate::billing {
 
 // Whether the visitor is in the Mini App, where Telegram allows no currency but Stars.
-bool is_in_mini_app(const site::visitor& who);
+bool is_in_mini_app(const site::visitor& viewer);
 
 // "Lifetime access", "until 5 January 2027"
 std::string format_access_term(const site::page_translator& tr, const product& product);
@@ -30,7 +30,7 @@ std::string format_content_summary(
 std::string format_product_gain(const site::page_translator& tr, const product_gain& gain);
 
 // "3 seats left", "Sold out"; empty for an unlimited product.
-std::string format_seats_left(const site::page_translator& tr, std::optional<int> left);
+std::string format_seats_left(const site::page_translator& tr, std::optional<int> seats_left);
 // "1 500 ₽", or "Free".
 std::string format_price(const site::page_translator& tr, const money& price);
 // "1 of 3 refunded"; empty unless the order is paid and some of its items were refunded.
@@ -40,7 +40,7 @@ std::string path_of_product(const base::uuid& product_id);
 // The data for a product's card in the shop (product_card.part.html). `parts` may include other products'
 // parts.
 nlohmann::json product_card_json(const site::page_translator& tr, const product& product,
-    const std::vector<content_view>& parts, const site::visitor& who);
+    const std::vector<content_view>& parts, const site::visitor& viewer);
 
 // The path at which an owner finds the videos among these contents.
 std::string path_to_videos(const std::vector<content>& contents);
@@ -69,11 +69,11 @@ struct payment_option
     static payment_option from_form_key(const std::string& key);
 };
 
-// The payment options that `who` can use, the likeliest first. Slow methods are omitted if seats are limited.
+// The payment options that `viewer` can use, the likeliest first. Slow methods are omitted if seats are limited.
 std::vector<payment_option> list_payment_options(db::transaction& tx, const base::uuid& seller_id,
-    const std::vector<money>& prices, const site::visitor& who, bool runs_out);
+    const std::vector<money>& prices, const site::visitor& viewer, bool has_limited_seats);
 
-// The price in the currency that `who` most likely pays with; null if there are no prices.
-const money* preferred_price(const std::vector<money>& prices, const site::visitor& who);
+// The price in the currency that `viewer` most likely pays with; null if there are no prices.
+const money* preferred_price(const std::vector<money>& prices, const site::visitor& viewer);
 
 } // namespace coursegate::billing

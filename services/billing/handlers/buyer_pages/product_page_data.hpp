@@ -14,7 +14,7 @@ namespace coursegate::billing {
 
 struct product_view
 {
-    product what;
+    billing::product product;
     std::vector<content_view> parts;
     std::vector<item_description> items;
     std::vector<module_view> modules;
@@ -52,9 +52,9 @@ std::string link_telegram_path(const std::string& next);
 bool is_promo_code_error(order_error error);
 
 // The first payment option gets the main button.
-void put_chosen_option_first(product_view& view, const checkout_fields& entered);
+void put_chosen_option_first(product_view& view, const checkout_fields& checkout);
 
 nlohmann::json product_page_data(const context& ctx, const site::page_translator& tr,
-    const product_view& view, const checkout_fields& entered, const visitor& who);
+    const product_view& view, const checkout_fields& checkout, const visitor& viewer);
 
 } // namespace coursegate::billing

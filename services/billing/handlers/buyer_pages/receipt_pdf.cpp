@@ -21,7 +21,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // `is_feminine`: the counted noun is feminine, as in "двадцать одна".
 std::string spell_out_number(std::int64_t number, const std::string& language, bool is_feminine)
@@ -31,10 +31,10 @@ std::string spell_out_number(std::int64_t number, const std::string& language, b
     if (U_SUCCESS(status) && language != "en")
         formatter.setDefaultRuleSet(
             is_feminine ? u"%spellout-cardinal-feminine" : u"%spellout-cardinal-masculine", status);
-    icu::UnicodeString spelled;
-    formatter.format(number, spelled);
+    icu::UnicodeString in_words;
+    formatter.format(number, in_words);
     std::string out;
-    spelled.toTitle(nullptr, icu::Locale(language.c_str()), U_TITLECASE_NO_LOWERCASE | U_TITLECASE_SENTENCES)
+    in_words.toTitle(nullptr, icu::Locale(language.c_str()), U_TITLECASE_NO_LOWERCASE | U_TITLECASE_SENTENCES)
         .toUTF8String(out);
     return out;
 }
@@ -42,25 +42,26 @@ std::string spell_out_number(std::int64_t number, const std::string& language, b
 // "Одна тысяча пятьсот рублей 00 копеек". Empty for cryptocurrencies, which nobody spells out.
 std::string spell_out_amount(const site::page_translator& tr, const money& amount)
 {
-    const auto whole = amount.currency == currency::stars ? amount.parts : amount.parts / 100;
+    const auto major_units = amount.currency == currency::stars ? amount.parts : amount.parts / 100;
     const bool is_feminine = amount.currency == currency::uah || amount.currency == currency::stars;
     const auto digits = std::to_string(amount.parts % 100 + 100).substr(1);
     const texts::values with{
-        {"words", spell_out_number(whole, tr.language(), is_feminine)}, {"cents", digits}};
+        {"words", spell_out_number(major_units, tr.language(), is_feminine)}, {"cents", digits}};
     switch (amount.currency) {
     case currency::rub:
         return tr.plural(
-            say("{words} ruble {cents} kopecks"), say("{words} rubles {cents} kopecks"), whole, with);
+            msg("{words} ruble {cents} kopecks"), msg("{words} rubles {cents} kopecks"), major_units, with);
     case currency::uah:
-        return tr.plural(
-            say("{words} hryvnia {cents} kopiykas"), say("{words} hryvnias {cents} kopiykas"), whole, with);
+        return tr.plural(msg("{words} hryvnia {cents} kopiykas"), msg("{words} hryvnias {cents} kopiykas"),
+            major_units, with);
     case currency::usd:
         return tr.plural(
-            say("{words} dollar {cents} cents"), say("{words} dollars {cents} cents"), whole, with);
+            msg("{words} dollar {cents} cents"), msg("{words} dollars {cents} cents"), major_units, with);
     case currency::eur:
-        return tr.plural(say("{words} euro {cents} cents"), say("{words} euros {cents} cents"), whole, with);
+        return tr.plural(
+            msg("{words} euro {cents} cents"), msg("{words} euros {cents} cents"), major_units, with);
     case currency::stars:
-        return tr.plural(say("{words} Telegram Star"), say("{words} Telegram Stars"), whole, with);
+        return tr.plural(msg("{words} Telegram Star"), msg("{words} Telegram Stars"), major_units, with);
     case currency::usdt:
     case currency::ton:
         break;
@@ -77,10 +78,10 @@ struct receipt_view
     std::vector<refund> refunds;
 };
 
-receipt_view load_receipt_view(db::transaction& tx, const visitor& who, const base::uuid& order_id)
+receipt_view load_receipt_view(db::transaction& tx, const visitor& viewer, const base::uuid& order_id)
 {
     receipt_view out;
-    out.order = load_own_order(tx, who, order_id);
+    out.order = load_own_order(tx, viewer, order_id);
     if (!out.order.paid_at || out.order.total.parts == 0)
         throw site::request_error(
             site::error_kind::not_found, site::slug::not_found, "This order has no payments.");
@@ -93,48 +94,49 @@ receipt_view load_receipt_view(db::transaction& tx, const visitor& who, const ba
     return out;
 }
 
-pdf::sheet render_receipt_pdf(const site::page_translator& tr, const receipt_view& view, const visitor& who)
+pdf::sheet render_receipt_pdf(
+    const site::page_translator& tr, const receipt_view& view, const visitor& viewer)
 {
     const auto& order = view.order;
     pdf::sheet out;
-    out.heading = tr.text(say("Receipt for order {number}"), {{"number", std::to_string(order.number)}});
+    out.heading = tr.text(msg("Receipt for order {number}"), {{"number", std::to_string(order.number)}});
     out.heading = with_test_suffix(tr, out.heading, order.is_test);
     out.below_heading = tr.format_day(*order.paid_at);
     const auto add = [&](std::string_view name, std::string value) {
         if (!value.empty())
             out.rows.emplace_back(tr.text(name), std::move(value));
     };
-    const auto name = reader_of(who).name.value_or("");
-    add(say("Seller"), view.terms     ? view.terms->legal_name
+    const auto name = reader_of(viewer).name.value_or("");
+    add(msg("Seller"), view.terms     ? view.terms->legal_name
                        : view.sold_by ? view.sold_by->name
                                       : std::string());
-    add(say("Tax ID"), view.terms ? view.terms->tax_number : std::string());
-    add(say("Contact"), view.sold_by ? view.sold_by->contact : std::string());
-    add(say("Buyer"), name.empty() || name == order.email
+    add(msg("Tax ID"), view.terms ? view.terms->tax_number : std::string());
+    add(msg("Contact"), view.sold_by ? view.sold_by->contact : std::string());
+    add(msg("Buyer"), name.empty() || name == order.email
                           ? order.email
                           : name + (order.email.empty() ? "" : ", " + order.email));
-    add(say("Purchase"), order.title);
+    add(msg("Purchase"), order.title);
     if (order.quantity > 1)
-        add(say("Quantity"),
+        add(msg("Quantity"),
             std::to_string(order.quantity) + " × " +
                 format_money(
                     {order.full_price.parts / order.quantity, order.full_price.currency}, tr.language()));
-    add(say("How videos unlock"), unlock_mode_text(tr, order.opens));
+    add(msg("How videos unlock"), unlock_mode_text(tr, order.unlock_mode));
     if (order.ends_at)
-        add(say("Access until"), tr.format_last_day(*order.ends_at));
+        add(msg("Access until"), tr.format_last_day(*order.ends_at));
     if (order.full_price != order.total) {
-        add(say("Price"), format_money(order.full_price, tr.language()));
-        add(say("Promo code"), order.code);
+        add(msg("Price"), format_money(order.full_price, tr.language()));
+        add(msg("Promo code"), order.code);
     }
     if (view.paid_by)
-        add(say("Paid"), payment_method_label(tr, view.paid_by->provider));
+        add(msg("Paid"), payment_method_label(tr, view.paid_by->provider));
     for (const auto& r : view.refunds)
         if (r.returned_at)
-            add(say("Refund"), format_money(r.amount, tr.language()) + ", " + tr.format_day(*r.returned_at));
-    out.sum = tr.text(say("Total: {amount}"), {{"amount", format_money(order.total, tr.language())}});
+            add(msg("Refund"), format_money(r.amount, tr.language()) + ", " + tr.format_day(*r.returned_at));
+    out.sum = tr.text(msg("Total: {amount}"), {{"amount", format_money(order.total, tr.language())}});
     out.below_sum = spell_out_amount(tr, order.total);
     out.foot =
-        tr.text(say("This receipt confirms your payment. If a fiscal receipt is required by law, the payment "
+        tr.text(msg("This receipt confirms your payment. If a fiscal receipt is required by law, the payment "
                     "provider or the seller will email it to you."));
     out.language = tr.language();
     out.made_at = *order.paid_at;
@@ -143,13 +145,15 @@ pdf::sheet render_receipt_pdf(const site::page_translator& tr, const receipt_vie
 
 } // namespace
 
-async::task<http::response> download_receipt(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> download_receipt(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
-    const auto facts =
-        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_receipt_view(tx, who, order_id); });
-    const site::page_translator tr(ctx.pages, who);
-    auto out = http::response::text(200, pdf::render(render_receipt_pdf(tr, facts, who)), "application/pdf");
+    const auto facts = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_receipt_view(tx, viewer, order_id); });
+    const site::page_translator tr(ctx.pages, viewer);
+    auto out =
+        http::response::text(200, pdf::render(render_receipt_pdf(tr, facts, viewer)), "application/pdf");
     out.headers.set(
         "Content-Disposition", "inline; filename=\"receipt-" + std::to_string(facts.order.number) + ".pdf\"");
     out.headers.set("Cache-Control", "no-store");

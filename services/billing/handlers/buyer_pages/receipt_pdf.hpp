@@ -5,6 +5,7 @@
 
 namespace coursegate::billing {
 
-async::task<http::response> download_receipt(const context& ctx, http::request& request, const visitor& who);
+async::task<http::response> download_receipt(
+    const context& ctx, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::billing

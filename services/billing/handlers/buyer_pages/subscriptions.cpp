@@ -18,12 +18,12 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Any of the subscription's orders leads to it. Throws `request_error` (not_found).
-subscription load_own_subscription(db::transaction& tx, const visitor& who, const base::uuid& order_id)
+subscription load_own_subscription(db::transaction& tx, const visitor& viewer, const base::uuid& order_id)
 {
-    const auto id = load_own_order(tx, who, order_id).subscription_id;
+    const auto id = load_own_order(tx, viewer, order_id).subscription_id;
     auto found = id ? find_subscription(tx, *id) : std::nullopt;
     if (!found)
         throw site::not_found("Subscription not found.");
@@ -36,14 +36,14 @@ std::string subscription_status_text(const site::page_translator& tr, const subs
     if (subscription.reason)
         return tr.text(cancellation_explanation(*subscription.reason));
     if (subscription.hold)
-        return tr.text(say("Renewal is on hold.")) + " " +
+        return tr.text(msg("Renewal is on hold.")) + " " +
                hold_explanation(subscription, std::string(tr.language()));
     if (subscription.grace_ends_at)
-        return tr.text(say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
+        return tr.text(msg("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
             {{"amount", amount}, {"when", tr.format_event_time(*subscription.grace_ends_at)}});
     if (subscription.renews_at <= tr.now())
-        return tr.text(say("Your payment of {amount} is being processed."), {{"amount", amount}});
-    return tr.text(say("Next payment: {amount} on {day}."),
+        return tr.text(msg("Your payment of {amount} is being processed."), {{"amount", amount}});
+    return tr.text(msg("Next payment: {amount} on {day}."),
         {{"amount", amount}, {"day", tr.format_day(subscription.renews_at)}});
 }
 
@@ -59,26 +59,27 @@ nlohmann::json method_change_json(
     return out;
 }
 
-async::task<http::response> subscription_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> subscription_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
     std::string saved_method;
     method_change_offer change;
     bool is_still_replaced = false; // the other purchase may have been refunded or cancelled since
     const auto subscription = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        auto out = load_own_subscription(tx, who, order_id);
+        auto out = load_own_subscription(tx, viewer, order_id);
         saved_method = load_saved_method_label(tx, out.subscription_id);
         change = load_method_change_offer(tx, out);
-        is_still_replaced =
-            out.reason == cancel_reason::replaced && judge_next_period(tx, out.subscription_id).is_replaced;
+        is_still_replaced = out.reason == cancel_reason::replaced &&
+                            evaluate_next_period(tx, out.subscription_id).is_replaced;
         return out;
     });
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto data = subscription_json(tr, subscription);
     data["method"] = saved_method.empty() ? payment_method_label(tr, subscription.provider) : saved_method;
     if (subscription.state == subscription_state::active)
         data["change"] = method_change_json(tr, subscription, change);
-    if (is_in_mini_app(who)) // Telegram allows only Stars there
+    if (is_in_mini_app(viewer)) // Telegram allows only Stars there
         data["on_site"] = ctx.site_url + path_of_subscription(order_id);
     data["since"] = tr.format_day(subscription.created_at);
     data["is_blocked"] = subscription.is_blocked;
@@ -87,12 +88,12 @@ async::task<http::response> subscription_page(const context& ctx, http::request&
     if (subscription.is_cancelled() && subscription.reason != cancel_reason::goods_ended &&
         !is_still_replaced)
         data["product_path"] = path_of_product(subscription.product_id) + "?plan=subscription";
-    co_return to_response(ctx.pages.render_content("subscription", data, reader_of(who)));
+    co_return to_response(ctx.pages.render_content("subscription", data, reader_of(viewer)));
 }
 
 // A crash after COMMIT leaves an unpaid order, which the same form finds again and the automatic charge otherwise pays.
 async::task<http::response> handle_change_payment_method(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
     auto form = site::submitted_form(request);
@@ -100,41 +101,41 @@ async::task<http::response> handle_change_payment_method(
     const auto provider = form.text("payment_method");
     form.reject_unread_fields();
     const auto subscription = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return load_own_subscription(tx, who, order_id); });
-    const bool is_lent = co_await needs_own_sign_in_method(ctx, who, subscription.product_id);
-    if (is_lent)
+        [&](db::transaction& tx) { return load_own_subscription(tx, viewer, order_id); });
+    const bool needs_sign_in_method = co_await needs_own_sign_in_method(ctx, viewer, subscription.product_id);
+    if (needs_sign_in_method)
         co_return redirect_to_sign_in_setup(path_of_subscription(order_id));
-    const auto wanted = co_await ctx.db.transact([&](db::transaction& tx) {
+    const auto payment = co_await ctx.db.transact([&](db::transaction& tx) {
         return begin_method_change(tx, subscription.subscription_id, period, provider);
     });
-    if (!wanted) // the page shows what has changed
+    if (!payment) // the page shows what has changed
         co_return http::response::redirect(path_of_subscription(order_id));
-    co_await ctx.payments.poll_payment_now(wanted->payment_id);
-    co_return http::response::redirect(path_of_purchase(wanted->order_id) + "?pay=1");
+    co_await ctx.payments.poll_payment_now(payment->payment_id);
+    co_return http::response::redirect(path_of_purchase(payment->order_id) + "?pay=1");
 }
 
 // Idempotent, so after a crash the request is simply sent again.
-async::task<void> cancel_own_subscription(const context& ctx, const visitor& who, base::uuid order_id)
+async::task<void> cancel_own_subscription(const context& ctx, const visitor& viewer, base::uuid order_id)
 {
     co_await ctx.db.transact([&](db::transaction& tx) {
         cancel_subscription(
-            tx, load_own_subscription(tx, who, order_id).subscription_id, cancel_reason::buyer);
+            tx, load_own_subscription(tx, viewer, order_id).subscription_id, cancel_reason::buyer);
     });
 }
 
 async::task<http::response> handle_cancel_own_subscription(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto order_id = site::path_uuid(request, "order");
     site::submitted_form(request).reject_unread_fields();
-    co_await cancel_own_subscription(ctx, who, order_id);
+    co_await cancel_own_subscription(ctx, viewer, order_id);
     co_return http::response::redirect(path_of_subscription(order_id));
 }
 
 async::task<http::response> cancel_own_subscription_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    co_await cancel_own_subscription(ctx, who, site::path_uuid(request, "subscription_id"));
+    co_await cancel_own_subscription(ctx, viewer, site::path_uuid(request, "subscription_id"));
     co_return http::response::text(204, "");
 }
 
@@ -143,15 +144,15 @@ async::task<http::response> cancel_own_subscription_route(
 std::string format_recurring_price(
     const site::page_translator& tr, const money& amount, std::string_view term)
 {
-    return tr.text(amount.currency == currency::stars ? say("{amount} every 30 days")
-                   : term == "year"                   ? say("{amount} a year")
-                                                      : say("{amount} a month"),
+    return tr.text(amount.currency == currency::stars ? msg("{amount} every 30 days")
+                   : term == "year"                   ? msg("{amount} a year")
+                                                      : msg("{amount} a month"),
         {{"amount", format_money(amount, tr.language())}});
 }
 
 std::string renewal_consent_text(const site::page_translator& tr)
 {
-    return tr.text(say("Renew automatically: save my payment method and charge it until I cancel"));
+    return tr.text(msg("Renew automatically: save my payment method and charge it until I cancel"));
 }
 
 nlohmann::json subscription_json(const site::page_translator& tr, const subscription& subscription)

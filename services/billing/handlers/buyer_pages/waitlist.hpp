@@ -20,7 +20,7 @@ std::vector<site::inner_route> waitlist_routes(const context& ctx);
 // The data of join_waitlist.part.html, with `turn` and `delay` for a person on the waitlist. Its page loads
 // waitlist.js.
 nlohmann::json waitlist_form_json(
-    const site::page_translator& tr, const waitlist_input& entered, const waitlist_status& status);
+    const site::page_translator& tr, const waitlist_input& form_values, const waitlist_status& status);
 
 // The data of waitlist_entries.part.html: the person's waitlist entries.
 nlohmann::json waitlist_entries_json(

@@ -18,27 +18,27 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int entries_per_page = 100;
 constexpr int csv_rows_per_chunk = 1000; // rows per chunk of the CSV file
 
 constexpr auto account_names = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"sales", say("Revenue")},
-    {"provider", say("Provider balances")},
-    {"buyer", say("Owed to buyers")},
-    {"fees", say("Fees")},
-    {"disputes", say("Chargebacks")},
+    {"sales", msg("Revenue")},
+    {"provider", msg("Provider balances")},
+    {"buyer", msg("Owed to buyers")},
+    {"fees", msg("Fees")},
+    {"disputes", msg("Chargebacks")},
 });
 
 // "payment/<id>/received"
 constexpr auto transaction_labels = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"/received", say("paid")},
-    {"/charged", say("provider fee")},
-    {"/earned", say("revenue")},
-    {"/decided", say("refund approved")},
-    {"/returned", say("refund sent")},
-    {"/lost", say("chargeback")},
+    {"/received", msg("paid")},
+    {"/charged", msg("provider fee")},
+    {"/earned", msg("revenue")},
+    {"/decided", msg("refund approved")},
+    {"/returned", msg("refund sent")},
+    {"/lost", msg("chargeback")},
 });
 
 std::string transaction_label(const shop_translator& tr, std::string_view transaction_key)
@@ -79,7 +79,7 @@ struct ledger_query
     std::optional<std::string> seller{};
     entry_filter filter{};
     std::string query{}; // the request's query string, for the link to the next page
-    std::optional<std::int64_t> below{};
+    std::optional<std::int64_t> before_id{};
 };
 
 ledger_query parse_ledger_query(const http::request& request, const site::reader& seen_by)
@@ -105,33 +105,33 @@ ledger_query parse_ledger_query(const http::request& request, const site::reader
         out.filter.from = parse_day_boundary(*day, "from", false, seen_by);
     if (const auto day = keep("to"))
         out.filter.to = parse_day_boundary(*day, "to", true, seen_by);
-    if (const auto dated = keep("dated")) {
-        if (*dated != "payment")
+    if (const auto date_basis = keep("dated")) {
+        if (*date_basis != "payment")
             throw site::invalid("dated", "The value must be payment.");
         out.filter.is_by_payment_date = true;
     }
-    out.below = query.id("before");
+    out.before_id = query.id("before");
     query.reject_unread_fields();
     return out;
 }
 
 } // namespace
 
-async::task<http::response> ledger_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> ledger_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    const shop_translator tr(ctx.pages, who);
+    const shop_translator tr(ctx.pages, viewer);
     auto params = parse_ledger_query(request, tr.seen_by);
     managed_shops shops;
     std::vector<money> totals;
     auto rows = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        shops = load_managed_shops(tx, who, params.seller);
+        shops = load_managed_shops(tx, viewer, params.seller);
         if (shops.empty())
             throw site::not_found("Seller not found.");
         params.filter.seller_id = shops.current().seller_id;
         totals = ledger_totals(tx, params.filter);
-        return list_ledger_entries(tx, params.filter, params.below, entries_per_page + 1);
+        return list_ledger_entries(tx, params.filter, params.before_id, entries_per_page + 1);
     });
-    const bool more = site::drop_extra_row(rows, entries_per_page);
+    const bool has_more = site::drop_extra_row(rows, entries_per_page);
 
     const auto& account = params.filter.account;
     nlohmann::json data{{"path", shops.shop_page_path("")}, {"none", rows.empty()},
@@ -142,60 +142,62 @@ async::task<http::response> ledger_page(const context& ctx, http::request& reque
     for (const auto& m : totals)
         data["totals"].push_back(tr.money_text(with_display_sign(m, account)));
     for (const auto& row : rows) {
-        nlohmann::json one{{"when", tr.format_time(row.at)}, {"when_exactly", base::to_iso8601(row.at)},
+        nlohmann::json entry{{"when", tr.format_time(row.at)}, {"when_exactly", base::to_iso8601(row.at)},
             {"what", with_test_suffix(tr, transaction_label(tr, row.transaction_key), row.is_test)},
             {"number", row.order_number}, {"path", path_of_order(row.order_id)}, {"title", row.title},
             {"total", tr.money_text(with_display_sign(row.amount, account))}};
         for (const auto& [key, name] : account_names)
             if (key == row.account)
-                one["account"] = row.provider.empty() ? tr.text(name) : tr.provider_label(row.provider);
-        data["rows"].push_back(std::move(one));
+                entry["account"] = row.provider.empty() ? tr.text(name) : tr.provider_label(row.provider);
+        data["rows"].push_back(std::move(entry));
     }
-    if (more)
+    if (has_more)
         data["older"] = std::string(sales_path) + "/ledger" + params.query +
                         (params.query.empty() ? "?" : "&") + "before=" + std::to_string(rows.back().entry_id);
-    co_return render_sales_page(ctx, who, "sales_ledger", data);
+    co_return render_sales_page(ctx, viewer, "sales_ledger", data);
 }
 
 // One line for each entry of the account "provider", in or out. The lines sum to the change of that balance.
-async::task<http::response> export_ledger_csv(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> export_ledger_csv(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    const shop_translator tr(ctx.pages, who);
+    const shop_translator tr(ctx.pages, viewer);
     auto params = std::make_shared<ledger_query>(parse_ledger_query(request, tr.seen_by));
     const auto shops = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return load_managed_shops(tx, who, params->seller); });
+        [&](db::transaction& tx) { return load_managed_shops(tx, viewer, params->seller); });
     if (shops.empty())
         throw site::not_found("Seller not found.");
     params->filter.seller_id = shops.current().seller_id;
     params->filter.account = "provider";
 
     const site::csv_writer csv(tr.language());
-    const auto top = csv.format_row({tr.text(say("Date and time")), tr.text(say("Order")),
-        tr.text(say("Product")), tr.text(say("Buyer")), tr.text(say("Action")),
-        tr.text(say("Payment method")), tr.text(say("Incoming")), tr.text(say("Outgoing")),
-        tr.text(say("Currency")), tr.text(say("Quantity")), tr.text(say("Source"))});
-    auto more = [&ctx, params, csv, tr]() -> async::task<site::csv_chunk> {
+    const auto header_row = csv.format_row({tr.text(msg("Date and time")), tr.text(msg("Order")),
+        tr.text(msg("Product")), tr.text(msg("Buyer")), tr.text(msg("Action")),
+        tr.text(msg("Payment method")), tr.text(msg("Incoming")), tr.text(msg("Outgoing")),
+        tr.text(msg("Currency")), tr.text(msg("Quantity")), tr.text(msg("Source"))});
+    auto next_chunk = [&ctx, params, csv, tr]() -> async::task<site::csv_chunk> {
         const auto rows = co_await ctx.db.read_once([&](db::transaction& tx) {
-            return list_ledger_entries(tx, params->filter, params->below, csv_rows_per_chunk);
+            return list_ledger_entries(tx, params->filter, params->before_id, csv_rows_per_chunk);
         });
         site::csv_chunk out;
         for (const auto& row : rows) {
-            const bool is_in = row.amount.parts > 0; // a spreadsheet would read a leading minus as a formula
-            const auto amount =
-                format_csv_amount({is_in ? row.amount.parts : -row.amount.parts, row.amount.currency}, tr);
+            const bool is_inflow =
+                row.amount.parts > 0; // a spreadsheet would read a leading minus as a formula
+            const auto amount = format_csv_amount(
+                {is_inflow ? row.amount.parts : -row.amount.parts, row.amount.currency}, tr);
             out.rows += csv.format_row(
                 {site::format_date_time(row.at, tr.seen_by), std::to_string(row.order_number), row.title,
                     row.email, with_test_suffix(tr, transaction_label(tr, row.transaction_key), row.is_test),
-                    tr.provider_label(row.provider), is_in ? amount : std::string(),
-                    is_in ? std::string() : amount, std::string(to_string(row.amount.currency)),
+                    tr.provider_label(row.provider), is_inflow ? amount : std::string(),
+                    is_inflow ? std::string() : amount, std::string(to_string(row.amount.currency)),
                     row.quantity ? std::to_string(*row.quantity) : std::string(), row.tracking_tag});
         }
         out.is_last = rows.size() < static_cast<std::size_t>(csv_rows_per_chunk);
         if (!rows.empty())
-            params->below = rows.back().entry_id;
+            params->before_id = rows.back().entry_id;
         co_return out;
     };
-    co_return site::csv_stream("sales.csv", top, more);
+    co_return site::csv_stream("sales.csv", header_row, next_chunk);
 }
 
 } // namespace coursegate::billing

@@ -31,7 +31,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 struct order_details
 {
@@ -67,15 +67,15 @@ struct order_details
     }
 };
 
-order_details load_order_details(db::transaction& tx, const visitor& who, const base::uuid& order_id)
+order_details load_order_details(db::transaction& tx, const visitor& viewer, const base::uuid& order_id)
 {
     order_details out;
-    out.order = load_managed_order(tx, who, order_id);
+    out.order = load_managed_order(tx, viewer, order_id);
     const auto shop = find_seller(tx, out.order.seller_id).value();
-    out.may_refund = has_shop_permission(who, shop, right::refunds);
-    const auto sold = find_product(tx, out.order.product_id).value();
-    out.may_give = can_grant_free_access(who, sold);
-    out.links = {tx, who, {out.order.user_id}, right::sales};
+    out.may_refund = has_shop_permission(viewer, shop, right::refunds);
+    const auto sold_product = find_product(tx, out.order.product_id).value();
+    out.may_give = can_grant_free_access(viewer, sold_product);
+    out.links = {tx, viewer, {out.order.user_id}, right::sales};
     out.source = find_order_source(tx, out.order.seller_id, out.order.tracking_tag);
     out.request = load_refund_request(tx, out.order);
     out.payments = list_order_payments(tx, order_id);
@@ -89,7 +89,7 @@ order_details load_order_details(db::transaction& tx, const visitor& who, const 
     out.missing = amount_due(tx, out.order);
     out.to_enrol = find_missing_enrollment(tx, order_id);
     out.is_buyer_deleted = is_buyer_deleted(tx, out.order.user_id);
-    if (!has_shop_permission(who, shop, right::owner)) // taxes are the owner's matter
+    if (!has_shop_permission(viewer, shop, right::owner)) // taxes are the owner's matter
         return out;
     out.prepayments = final_receipts_of(tx, order_id);
     out.missing_receipts = missing_receipts_of(tx, order_id);
@@ -107,50 +107,51 @@ struct order_presenter : shop_translator
     nlohmann::json timeline_json(const order_details& details) const
     {
         std::vector<std::pair<base::time_point, std::string>> all;
-        const auto add = [&](const std::optional<base::time_point>& at, std::string what) {
-            if (at)
-                all.emplace_back(*at, std::move(what));
+        const auto add = [&](const std::optional<base::time_point>& time, std::string description) {
+            if (time)
+                all.emplace_back(*time, std::move(description));
         };
         const auto& order = details.order;
-        add(order.created_at, order.is_complimentary ? text(say("Granted for free"))
-                                                     : text(say("Order placed for {total}"),
+        add(order.created_at, order.is_complimentary ? text(msg("Granted for free"))
+                                                     : text(msg("Order placed for {total}"),
                                                            {{"total", money_text(order.total)}}));
         for (const auto& payment : details.payments) {
             const auto method = with_test_suffix(*this, provider_label(payment.provider), payment.is_test);
             add(payment.created_at,
-                text(say("Checkout started: {payment_method}"), {{"payment_method", method}}));
+                text(msg("Checkout started: {payment_method}"), {{"payment_method", method}}));
             add(payment.succeeded_at,
-                text(say("Paid {total}: {payment_method}"),
+                text(msg("Paid {total}: {payment_method}"),
                     {{"total", money_text(payment.amount)}, {"payment_method", method}}));
         }
-        add(order.begins_at,
-            text(requires_passed_lessons(order.opens) ? say("Access started") : say("Content unlocked")));
+        add(order.begins_at, text(requires_passed_lessons(order.unlock_mode) ? msg("Access started")
+                                                                             : msg("Content unlocked")));
         for (const auto& refund : details.refunds) {
-            const auto why = refund.is_external    ? text(say("refunded in {provider}"),
+            const auto why = refund.is_external    ? text(msg("refunded in {provider}"),
                                                          {{"provider", provider_label(refund.provider)}})
                              : refund.is_automatic ? text(refund.reason)
                                                    : refund.reason;
             add(refund.decided_at,
-                text(why.empty() ? say("Refund of {total} started") : say("Refund of {total} started: {why}"),
+                text(why.empty() ? msg("Refund of {total} started") : msg("Refund of {total} started: {why}"),
                     {{"total", money_text(refund.amount)}, {"why", why}}));
             add(refund.returned_at,
-                text(refund.detail == never_arrived ? say("{total} was recorded by mistake and never arrived")
-                                                    : say("{total} refunded to the buyer"),
+                text(refund.detail == never_arrived ? msg("{total} was recorded by mistake and never arrived")
+                                                    : msg("{total} refunded to the buyer"),
                     {{"total", money_text(refund.amount)}}));
         }
-        for (const auto& one : details.disputes) {
-            add(one.opened_at, text(say("Dispute opened for {total}"), {{"total", money_text(one.amount)}}));
-            add(one.closed_at,
-                one.state == dispute_state::won ? text(say("Dispute won")) : text(say("Dispute lost")));
+        for (const auto& dispute : details.disputes) {
+            add(dispute.opened_at,
+                text(msg("Dispute opened for {total}"), {{"total", money_text(dispute.amount)}}));
+            add(dispute.closed_at,
+                dispute.state == dispute_state::won ? text(msg("Dispute won")) : text(msg("Dispute lost")));
         }
         if (order.state == order_state::expired)
-            add(order.expires_at, text(say("Order expired unpaid")));
+            add(order.expires_at, text(msg("Order expired unpaid")));
         if (order.ends_at && *order.ends_at <= now())
-            add(order.ends_at, text(say("Access period ended")));
+            add(order.ends_at, text(msg("Access period ended")));
         std::ranges::stable_sort(all, {}, &std::pair<base::time_point, std::string>::first);
         auto out = nlohmann::json::array();
-        for (const auto& [at, what] : all)
-            out.push_back({{"when", format_time(at)}, {"what", what}});
+        for (const auto& [time, description] : all)
+            out.push_back({{"when", format_time(time)}, {"what", description}});
         return out;
     }
 
@@ -204,13 +205,13 @@ struct order_presenter : shop_translator
     nlohmann::json disputes_json(const order_details& details) const
     {
         auto out = nlohmann::json::array();
-        for (const auto& one : details.disputes)
-            if (one.state == dispute_state::opened)
-                out.push_back(
-                    {{"dispute_id", base::to_string(one.dispute_id)}, {"total", money_text(one.amount)},
-                        {"note", one.is_reported ? text(dispute_reason_text(one.note)) : one.note},
-                        {"detail", one.is_reported ? one.note : std::string()},
-                        {"is_reported", one.is_reported}});
+        for (const auto& dispute : details.disputes)
+            if (dispute.state == dispute_state::opened)
+                out.push_back({{"dispute_id", base::to_string(dispute.dispute_id)},
+                    {"total", money_text(dispute.amount)},
+                    {"note", dispute.is_reported ? text(dispute_reason_text(dispute.note)) : dispute.note},
+                    {"detail", dispute.is_reported ? dispute.note : std::string()},
+                    {"is_reported", dispute.is_reported}});
         return out;
     }
 
@@ -220,9 +221,9 @@ struct order_presenter : shop_translator
             {"day", receipt.event_starts_at ? format_day(*receipt.event_starts_at) : ""}};
         switch (receipt.state) {
         case final_receipt_state::issued:
-            return text(say("YooKassa issued the final receipt for {total}."), values);
+            return text(msg("YooKassa issued the final receipt for {total}."), values);
         case final_receipt_state::manual:
-            return text(say("Issue the final receipt for the prepayment of {total}."), values);
+            return text(msg("Issue the final receipt for the prepayment of {total}."), values);
         case final_receipt_state::waiting:
         case final_receipt_state::due:
         case final_receipt_state::not_needed:
@@ -230,21 +231,21 @@ struct order_presenter : shop_translator
         }
         if (!receipt.event_starts_at)
             return text(
-                say("{total} was prepaid for an event that was cancelled. Refund the payment."), values);
+                msg("{total} was prepaid for an event that was cancelled. Refund the payment."), values);
         return text(
             receipt.is_automatic
-                ? say("{total} is a prepayment. YooKassa will issue the final receipt on {day}.")
-                : say("Issue a receipt for a prepayment of {total}. The final receipt is due on {day}."),
+                ? msg("{total} is a prepayment. YooKassa will issue the final receipt on {day}.")
+                : msg("Issue a receipt for a prepayment of {total}. The final receipt is due on {day}."),
             values);
     }
 
     std::string missing_receipt_text(const fiscal_receipt& receipt) const
     {
         const auto reason = receipt.status == receipt_status::canceled
-                                ? say("YooKassa could not register the receipt.")
-                                : say("Receipts are turned off in your YooKassa shop.");
-        const auto remedy = receipt.is_for_refund() ? say("Issue the {total} refund receipt manually.")
-                                                    : say("Issue the {total} payment receipt manually.");
+                                ? msg("YooKassa could not register the receipt.")
+                                : msg("Receipts are turned off in your YooKassa shop.");
+        const auto remedy = receipt.is_for_refund() ? msg("Issue the {total} refund receipt manually.")
+                                                    : msg("Issue the {total} payment receipt manually.");
         return text(reason) + " " + text(remedy, {{"total", money_text(receipt.amount)}});
     }
 
@@ -263,32 +264,33 @@ struct order_presenter : shop_translator
         for (const auto& payment : details.payments)
             if (payment.state == payment_state::succeeded)
                 out.push_back(
-                    text(say("Issue a receipt for {total} in the “My Tax” app and send it to the buyer."),
+                    text(msg("Issue a receipt for {total} in the “My Tax” app and send it to the buyer."),
                         {{"total", money_text(payment.amount)}}));
         for (const auto& refund : details.refunds)
             if (refund.state == refund_state::returned)
-                out.push_back(text(say("{total} was refunded. Correct the receipt in the “My Tax” app."),
+                out.push_back(text(msg("{total} was refunded. Correct the receipt in the “My Tax” app."),
                     {{"total", money_text(refund.amount)}}));
         return out;
     }
 
     // The forms for a refund and for a dispute, filled in with what is left. A rejected form keeps what was entered.
     void add_refund_and_dispute_forms(
-        nlohmann::json& data, const order_details& details, const refund_fields& sent) const
+        nlohmann::json& data, const order_details& details, const refund_fields& form_values) const
     {
-        const auto amount_for = [&](std::string_view form, const money& left) {
-            return nlohmann::json{{"amount", sent.form == form ? sent.amount : format_plain_amount(left)},
-                {"in", currency_name(left.currency)}};
+        const auto amount_for = [&](std::string_view form, const money& remaining) {
+            return nlohmann::json{
+                {"amount", form_values.form == form ? form_values.amount : format_plain_amount(remaining)},
+                {"in", currency_name(remaining.currency)}};
         };
         money all{0, details.order.total.currency};
         for (const auto& payment : details.payments) {
-            const auto left = details.remaining_amount(payment);
-            all.parts += left.parts;
-            if (left.parts == 0 || data.contains("disputable"))
+            const auto remaining = details.remaining_amount(payment);
+            all.parts += remaining.parts;
+            if (remaining.parts == 0 || data.contains("disputable"))
                 continue;
-            data["disputable"] = amount_for("dispute", left);
+            data["disputable"] = amount_for("dispute", remaining);
             data["disputable"]["payment_id"] = base::to_string(payment.payment_id);
-            data["disputable"]["note"] = sent.form == "dispute" ? sent.reason : std::string();
+            data["disputable"]["note"] = form_values.form == "dispute" ? form_values.reason : std::string();
         }
         if (all.parts > 0)
             data["left"] = amount_for("refund", all);
@@ -302,14 +304,14 @@ struct order_presenter : shop_translator
             is_paid && quantity > 1 && !is_in_stars)
             data["piece"] = {{"seen", details.order.returned}, {"of", quantity},
                 {"share", all.parts > 0 ? money_text(prorate_amount(all, 1, quantity)) : std::string()},
-                {"was_sent", sent.form == "piece"},
-                {"why", sent.form == "piece" ? sent.reason : std::string()}};
+                {"was_sent", form_values.form == "piece"},
+                {"why", form_values.form == "piece" ? form_values.reason : std::string()}};
         if (all.parts > 0 && !details.duplicates.empty())
             data["twice"] = {{"first", std::to_string(details.duplicates.front().first_number)},
                 {"amount", format_plain_amount(all)}, {"total", money_text(all)}};
-        data["reason"] = sent.form == "refund" ? sent.reason : std::string();
-        data["refund_was_sent"] = sent.form == "refund";
-        data["dispute_was_sent"] = sent.form == "dispute";
+        data["reason"] = form_values.form == "refund" ? form_values.reason : std::string();
+        data["refund_was_sent"] = form_values.form == "refund";
+        data["dispute_was_sent"] = form_values.form == "dispute";
     }
 };
 
@@ -319,35 +321,35 @@ std::string_view order_state_label(const order& order)
 {
     switch (order.state) {
     case order_state::open:
-        return say("awaiting payment");
+        return msg("awaiting payment");
     case order_state::paid:
-        return order.is_complimentary ? say("gifted") : order.is_free() ? say("free order") : say("paid");
+        return order.is_complimentary ? msg("gifted") : order.is_free() ? msg("free order") : msg("paid");
     case order_state::expired:
-        return say("expired unpaid");
+        return msg("expired unpaid");
     case order_state::cancelled:
-        return say("cancelled");
+        return msg("cancelled");
     case order_state::refunded:
-        return say("refunded");
+        return msg("refunded");
     }
     return {};
 }
 
-order load_managed_order(db::transaction& tx, const visitor& who, const base::uuid& order_id)
+order load_managed_order(db::transaction& tx, const visitor& viewer, const base::uuid& order_id)
 {
     auto found = find_order(tx, order_id);
     if (!found)
         throw site::not_found("Order not found.", "id");
-    hide_large_discount_code(who, load_authorized_shop(tx, who, found->seller_id), *found);
+    hide_large_discount_code(viewer, load_authorized_shop(tx, viewer, found->seller_id), *found);
     return std::move(*found);
 }
 
-async::task<http::response> render_order_page(
-    const context& ctx, const visitor& who, base::uuid order_id, std::string error, refund_fields entered)
+async::task<http::response> render_order_page(const context& ctx, const visitor& viewer, base::uuid order_id,
+    std::string error, refund_fields form_values)
 {
-    const auto details =
-        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_order_details(tx, who, order_id); });
+    const auto details = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_order_details(tx, viewer, order_id); });
     const auto& order = details.order;
-    const order_presenter presenter(ctx.pages, who);
+    const order_presenter presenter(ctx.pages, viewer);
     const auto seller = "?seller=" + base::to_string(order.seller_id);
 
     nlohmann::json data{{"error", error}, {"path", path_of_order(order_id)},
@@ -362,7 +364,7 @@ async::task<http::response> render_order_page(
         {"may_give", details.may_give}, {"once", base::to_string(base::new_uuid())}};
     details.links.add_to(data, order.user_id, details.subscribed ? details.subscribed->email : order.email);
     if (!details.is_buyer_deleted && !order.is_complimentary &&
-        rights_of(who, site::right::students).can_edit_any())
+        rights_of(viewer, site::right::students).can_edit_any())
         data["write_path"] = "/admin/new-message?student=" + base::to_string(order.user_id);
     data["total"] = order.is_complimentary ? std::string() : format_price(presenter, order.total);
     if (order.full_price.parts != order.total.parts && !order.is_complimentary)
@@ -376,19 +378,19 @@ async::task<http::response> render_order_page(
     if (order.ends_at && order.state == order_state::paid)
         data["ends"] = presenter.format_expiry(*order.ends_at);
     if (order.state != order_state::refunded)
-        data["unlock_description"] = unlock_mode_text(presenter, order.opens);
+        data["unlock_description"] = unlock_mode_text(presenter, order.unlock_mode);
     if (details.to_enrol)
         data["to_enrol"] = presenter.text(
             details.to_enrol->has_stepik
-                ? say("The buyer is not enrolled on Stepik yet. Videos stay locked until they enroll.")
-                : say("The buyer has not linked a Stepik account or enrolled yet. Videos stay locked until they "
+                ? msg("The buyer is not enrolled on Stepik yet. Videos stay locked until they enroll.")
+                : msg("The buyer has not linked a Stepik account or enrolled yet. Videos stay locked until they "
                       "do."));
     data["request"] = presenter.refund_request_json(details.request);
     data["is_used"] = details.request.is_used;
     if (details.dependent_videos > 0)
         data["consequences"].push_back(
-            presenter.plural(say("If access is revoked, the buyer will lose {n} video."),
-                say("If access is revoked, the buyer will lose {n} videos."), details.dependent_videos));
+            presenter.plural(msg("If access is revoked, the buyer will lose {n} video."),
+                msg("If access is revoked, the buyer will lose {n} videos."), details.dependent_videos));
     for (const auto& text : details.request.consequences)
         data["consequences"].push_back(presenter.text(text));
     if (details.request.state == refund_request_state::declined)
@@ -409,16 +411,16 @@ async::task<http::response> render_order_page(
     data["is_paid"] = order.state == order_state::paid;
     data["is_cancelled"] = order.state == order_state::cancelled;
     data["receipt_reminders"] = presenter.receipt_reminders_json(details);
-    presenter.add_refund_and_dispute_forms(data, details, entered);
-    co_return render_sales_page(ctx, who, "sales_order", data);
+    presenter.add_refund_and_dispute_forms(data, details, form_values);
+    co_return render_sales_page(ctx, viewer, "sales_order", data);
 }
 
-async::task<http::response> order_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> order_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    const refund_fields nothing;
-    co_return co_await render_order_page(ctx, who, id, "", nothing);
+    const refund_fields empty_form;
+    co_return co_await render_order_page(ctx, viewer, id, "", empty_form);
 }
 
 } // namespace coursegate::billing

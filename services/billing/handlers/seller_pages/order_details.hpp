@@ -13,7 +13,7 @@ namespace coursegate::billing {
 std::string_view order_state_label(const order& order);
 
 // Throws `request_error`: not_found for another seller's order, forbidden if the visitor has read-only access.
-order load_managed_order(db::transaction& tx, const visitor& who, const base::uuid& order_id);
+order load_managed_order(db::transaction& tx, const visitor& viewer, const base::uuid& order_id);
 
 // The fields of the refund form or the dispute form as entered, to fill that form in again after an error.
 struct refund_fields
@@ -21,7 +21,7 @@ struct refund_fields
     std::string amount{}, reason{};
     std::string_view form{}; // "refund", "piece" or "dispute"; empty: another form was sent
 };
-async::task<http::response> render_order_page(
-    const context& ctx, const visitor& who, base::uuid order_id, std::string error, refund_fields entered);
+async::task<http::response> render_order_page(const context& ctx, const visitor& viewer, base::uuid order_id,
+    std::string error, refund_fields form_values);
 
 } // namespace coursegate::billing

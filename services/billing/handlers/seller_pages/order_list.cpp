@@ -24,17 +24,17 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int orders_per_page = 50;
 
 using order_filter = std::pair<std::optional<order_state>, std::string_view>;
 constexpr auto order_filters = std::to_array<order_filter>({
-    {std::nullopt, say("All")},
-    {order_state::paid, say("Paid orders")},
-    {order_state::open, say("Awaiting payment")},
-    {order_state::refunded, say("Refunds")},
-    {order_state::expired, say("Expired orders")},
+    {std::nullopt, msg("All")},
+    {order_state::paid, msg("Paid orders")},
+    {order_state::open, msg("Awaiting payment")},
+    {order_state::refunded, msg("Refunds")},
+    {order_state::expired, msg("Expired orders")},
 });
 
 struct orders_query
@@ -42,8 +42,8 @@ struct orders_query
     std::optional<std::string> seller{};
     std::optional<base::uuid> product_id{};
     std::optional<order_state> state{};
-    std::int64_t below = 0;
-    std::string given_to{}, given{}; // entered into the form
+    std::int64_t before_number = 0;
+    std::string gift_email{}, gift_product_id{}; // entered into the form
     site::form_error form_error{};
 };
 
@@ -52,7 +52,7 @@ std::string state_parameter(std::optional<order_state> state)
     return state ? "&state=" + std::string(base::name_of(*state)) : std::string();
 }
 
-async::task<http::response> render_order_list(const context& ctx, const visitor& who, orders_query params)
+async::task<http::response> render_order_list(const context& ctx, const visitor& viewer, orders_query params)
 {
     managed_shops shops;
     std::vector<product> products;
@@ -60,30 +60,30 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
     nlohmann::json actions;
     site::contact_links links;
     auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        shops = load_managed_shops(tx, who, params.seller);
+        shops = load_managed_shops(tx, viewer, params.seller);
         if (shops.empty())
             return std::vector<order>();
         products = list_seller_products(tx, shops.current().seller_id);
         if (params.state != order_state::refunded && !params.product_id)
-            actions = site::audience_actions(
-                tx, who, (are_unpaid ? "unpaid:" : "buyers:") + base::to_string(shops.current().seller_id));
+            actions = site::audience_actions(tx, viewer,
+                (are_unpaid ? "unpaid:" : "buyers:") + base::to_string(shops.current().seller_id));
         order_search search;
         search.seller_id = shops.current().seller_id;
         search.product_id = params.product_id;
         search.state = params.state;
-        search.below = params.below;
+        search.before_number = params.before_number;
         search.limit = orders_per_page + 1;
         auto out = search_orders(tx, search);
-        links = {tx, who, out, &order::user_id, right::sales};
+        links = {tx, viewer, out, &order::user_id, right::sales};
         return out;
     });
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
-    const bool more = site::drop_extra_row(found, orders_per_page);
+    const bool has_more = site::drop_extra_row(found, orders_per_page);
 
-    const shop_translator tr(ctx.pages, who);
-    auto data = with_navigation_tabs(
-        {{"none", found.empty()}, {"given_to", params.given_to}, {"once", base::to_string(base::new_uuid())}},
+    const shop_translator tr(ctx.pages, viewer);
+    auto data = with_navigation_tabs({{"none", found.empty()}, {"given_to", params.gift_email},
+                                         {"once", base::to_string(base::new_uuid())}},
         tr, shops, "/orders");
     add_form_error(data, params.form_error, {"email", "product"});
     data["is_search"] = params.product_id || params.state;
@@ -108,7 +108,7 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
             {"when_exactly", base::to_iso8601(order.created_at)}});
         links.add_to(data["orders"].back(), order.user_id, order.email);
     }
-    if (more)
+    if (has_more)
         data["older"] = std::string(sales_path) + "/orders" + seller + product_filter +
                         state_parameter(params.state) + "&before=" + std::to_string(found.back().number);
     const auto has_ended = [&](const product& product) { // gift_product() refuses these
@@ -116,64 +116,66 @@ async::task<http::response> render_order_list(const context& ctx, const visitor&
                (!product.listing_path.empty() && product.state != product_state::on_sale);
     };
     for (const auto& product : products)
-        if (!product.contents.empty() && !has_ended(product) && can_grant_free_access(who, product))
-            data["products"].push_back({{"value", base::to_string(product.product_id)},
-                {"text", product.title}, {"chosen", params.given == base::to_string(product.product_id)}});
+        if (!product.contents.empty() && !has_ended(product) && can_grant_free_access(viewer, product))
+            data["products"].push_back(
+                {{"value", base::to_string(product.product_id)}, {"text", product.title},
+                    {"chosen", params.gift_product_id == base::to_string(product.product_id)}});
     data["may_give"] = !data["products"].empty();
-    co_return render_sales_page(ctx, who, "sales_orders", data);
+    co_return render_sales_page(ctx, viewer, "sales_orders", data);
 }
 
 } // namespace
 
-async::task<http::response> orders_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> orders_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     orders_query params;
     params.seller = query.text("seller");
     params.product_id = query.text("product", site::validate_uuid);
     params.state = base::find_enum<order_state>(query.text("state").value_or(""));
-    params.below = query.id("before").value_or(0);
+    params.before_number = query.id("before").value_or(0);
     query.reject_unread_fields();
     if (std::ranges::find(order_filters, params.state, &order_filter::first) == order_filters.end())
         params.state.reset();
-    co_return co_await render_order_list(ctx, who, params);
+    co_return co_await render_order_list(ctx, viewer, params);
 }
 
 // The order's id comes with the form, so a resent form gives no second gift.
 async::task<http::response> handle_gift_product(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
-    orders_query entered;
-    entered.seller = form.text("seller");
-    entered.given_to = form.text("email");
-    entered.given = form.text("product");
+    orders_query form_values;
+    form_values.seller = form.text("seller");
+    form_values.gift_email = form.text("email");
+    form_values.gift_product_id = form.text("product");
     const auto order_id = site::validate_uuid(form.text("once"), "once");
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        const auto email = site::validate_email(entered.given_to, "email");
-        const auto shops = load_managed_shops(tx, who, entered.seller);
+        const auto email = site::validate_email(form_values.gift_email, "email");
+        const auto shops = load_managed_shops(tx, viewer, form_values.seller);
         order_input gift;
         gift.order_id = order_id;
-        gift.product_id = site::validate_uuid(entered.given, "product");
+        gift.product_id = site::validate_uuid(form_values.gift_product_id, "product");
         const auto product = find_product(tx, gift.product_id);
         if (!product || product->seller_id != shops.current().seller_id)
-            throw validation_error("product", say("Product not found."));
-        require_gift_permission(who, *product);
+            throw validation_error("product", msg("Product not found."));
+        require_gift_permission(viewer, *product);
         gift.email = email;
         gift_product(tx, by, gift);
     };
-    entered.form_error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            if (!allow_gift_recipient_lookup(tx, by, who, site::validate_uuid(entered.given, "product"),
-                    site::validate_email(entered.given_to, "email")))
+    form_values.form_error =
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            if (!allow_gift_recipient_lookup(tx, by, viewer,
+                    site::validate_uuid(form_values.gift_product_id, "product"),
+                    site::validate_email(form_values.gift_email, "email")))
                 throw gift_lookup_limit_error();
         }));
-    if (entered.form_error.empty())
-        entered.form_error = co_await site::catch_form_error(ctx.pages, who, ctx.db.transact(body));
-    if (!entered.form_error.empty())
-        co_return co_await render_order_list(ctx, who, entered);
+    if (form_values.form_error.empty())
+        form_values.form_error = co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact(body));
+    if (!form_values.form_error.empty())
+        co_return co_await render_order_list(ctx, viewer, form_values);
     co_return http::response::redirect(path_of_order(order_id));
 }
 

@@ -6,7 +6,7 @@
 namespace coursegate::billing {
 
 using sales_handler = async::task<http::response>(
-    const context& ctx, http::request& request, const visitor& who);
+    const context& ctx, http::request& request, const visitor& viewer);
 
 // The shop: overview, the seller's details, notifications of orders
 sales_handler sales_overview_page, handle_create_shop, handle_update_shop, save_order_notification_form,

@@ -12,17 +12,17 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::string_view owner_only_tab = "/payment-methods"; // keys and payouts
 
 constexpr auto sales_tabs = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"", say("Overview")},
-    {"/orders", say("Orders")},
-    {"/subscriptions", say("Subscriptions")},
-    {"/products", say("Products")},
-    {"/codes", say("Promo codes")},
-    {owner_only_tab, say("Payments")},
+    {"", msg("Overview")},
+    {"/orders", msg("Orders")},
+    {"/subscriptions", msg("Subscriptions")},
+    {"/products", msg("Products")},
+    {"/codes", msg("Promo codes")},
+    {owner_only_tab, msg("Payments")},
 });
 
 } // namespace
@@ -46,29 +46,29 @@ std::string shop_translator::format_plain_amount(const money& amount)
 std::string shop_translator::provider_label(std::string_view name) const
 {
     if (name == "yookassa")
-        return text(say("YooKassa"));
+        return text(msg("YooKassa"));
     if (name == "stripe")
         return "Stripe";
     if (name == "crypto_pay")
         return "Crypto Pay";
     if (name == "stars")
-        return text(say("Telegram Stars"));
-    return name == "transfer" ? text(say("Bank transfer")) : std::string(name);
+        return text(msg("Telegram Stars"));
+    return name == "transfer" ? text(msg("Bank transfer")) : std::string(name);
 }
 
 std::string shop_translator::currency_name(currency currency) const
 {
     switch (currency) {
     case currency::rub:
-        return text(say("rubles"));
+        return text(msg("rubles"));
     case currency::uah:
-        return text(say("hryvnias"));
+        return text(msg("hryvnias"));
     case currency::usd:
-        return text(say("dollars"));
+        return text(msg("dollars"));
     case currency::eur:
-        return text(say("euros"));
+        return text(msg("euros"));
     case currency::stars:
-        return text(say("Telegram Stars"));
+        return text(msg("Telegram Stars"));
     default:
         return std::string(to_string(currency));
     }
@@ -81,26 +81,27 @@ std::string managed_shops::shop_page_path(std::string_view page) const
 }
 
 managed_shops load_managed_shops(
-    db::transaction& tx, const visitor& who, const std::optional<std::string>& asked)
+    db::transaction& tx, const visitor& viewer, const std::optional<std::string>& seller_param)
 {
     managed_shops out;
-    out.all = list_sellers(tx, site::rights_of(who, right::sales));
+    out.all = list_sellers(tx, site::rights_of(viewer, right::sales));
     // Staff may see sellers that they may not change.
-    std::erase_if(out.all, [&](const seller& shop) { return !has_shop_permission(who, shop, right::sales); });
+    std::erase_if(
+        out.all, [&](const seller& shop) { return !has_shop_permission(viewer, shop, right::sales); });
     const auto others = std::stable_partition(out.all.begin(), out.all.end(),
-        [&](const seller& shop) { return has_shop_permission(who, shop, right::owner); });
+        [&](const seller& shop) { return has_shop_permission(viewer, shop, right::owner); });
     out.owned = static_cast<std::size_t>(others - out.all.begin());
     out.can_open_own = out.owned == 0 && !out.empty() &&
-                       !list_sellable_courses(tx, site::rights_of(who, right::owner)).empty();
-    if (asked) {
-        const auto id = site::validate_uuid(*asked, "seller");
+                       !list_sellable_courses(tx, site::rights_of(viewer, right::owner)).empty();
+    if (seller_param) {
+        const auto id = site::validate_uuid(*seller_param, "seller");
         const auto found = std::ranges::find(out.all, id, &seller::seller_id);
         if (found == out.all.end())
             throw site::not_found("Seller not found.", "seller");
         out.current_index = static_cast<std::size_t>(found - out.all.begin());
     }
     if (!out.empty())
-        require_route_permission(who, out.current());
+        require_route_permission(viewer, out.current());
     return out;
 }
 
@@ -134,9 +135,9 @@ void add_form_error(
 }
 
 http::response render_sales_page(
-    const context& ctx, const visitor& who, std::string_view page, const nlohmann::json& data)
+    const context& ctx, const visitor& viewer, std::string_view page, const nlohmann::json& data)
 {
-    auto part = ctx.pages.render_content(page, data, site::reader_of(who));
+    auto part = ctx.pages.render_content(page, data, site::reader_of(viewer));
     part.is_wide = true;
     return site::to_response(part, data.contains("wrong") || !data.value("error", "").empty() ? 422 : 200);
 }

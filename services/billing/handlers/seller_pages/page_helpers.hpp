@@ -56,7 +56,7 @@ struct managed_shops
 // `requested`: the `seller` parameter of the query or form; nothing: the first shop. Throws `request_error`: not_found for
 // a shop that the visitor does not run, forbidden if the visitor lacks the route's permission there.
 managed_shops load_managed_shops(
-    db::transaction& tx, const visitor& who, const std::optional<std::string>& asked);
+    db::transaction& tx, const visitor& viewer, const std::optional<std::string>& seller_param);
 
 // Adds the tabs to `data`; `page` ("/codes") is the selected tab.
 nlohmann::json with_navigation_tabs(
@@ -67,7 +67,7 @@ void add_form_error(
     nlohmann::json& data, const site::form_error& error, std::initializer_list<std::string_view> fields);
 
 http::response render_sales_page(
-    const context& ctx, const visitor& who, std::string_view page, const nlohmann::json& data);
+    const context& ctx, const visitor& viewer, std::string_view page, const nlohmann::json& data);
 
 // Runs a form's change at most once. A crash before COMMIT changes nothing. After COMMIT, a resent form finds
 // the change already done.

@@ -15,42 +15,42 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string discrepancy_text(const shop_translator& tr, const discrepancy& mismatch)
 {
     const texts::values with{{"number", mismatch.order_number ? std::to_string(*mismatch.order_number) : "–"},
         {"provider", tr.provider_label(mismatch.provider)},
-        {"ours", mismatch.ours ? tr.money_text(*mismatch.ours) : "–"},
-        {"theirs", mismatch.theirs ? tr.money_text(*mismatch.theirs) : "–"}};
+        {"ours", mismatch.our_amount ? tr.money_text(*mismatch.our_amount) : "–"},
+        {"theirs", mismatch.provider_amount ? tr.money_text(*mismatch.provider_amount) : "–"}};
     switch (mismatch.kind) {
     case discrepancy_kind::amount_mismatch:
-        return tr.text(say("Order {number}: {ours} was billed, but {theirs} was paid"), with);
+        return tr.text(msg("Order {number}: {ours} was billed, but {theirs} was paid"), with);
     case discrepancy_kind::order_mismatch:
-        return tr.text(say("A payment of {theirs} belongs to a different order, not order {number}"), with);
+        return tr.text(msg("A payment of {theirs} belongs to a different order, not order {number}"), with);
     case discrepancy_kind::unknown:
         if (!mismatch.order_id)
             return tr.text(
-                say("A payment of {theirs} belongs to no order, so the payer got nothing. A refund also stops its subscription"),
+                msg("A payment of {theirs} belongs to no order, so the payer got nothing. A refund also stops its subscription"),
                 with);
-        return tr.text(say("A payment of {theirs} for order {number} is not recorded here"), with);
+        return tr.text(msg("A payment of {theirs} for order {number} is not recorded here"), with);
     case discrepancy_kind::not_paid:
-        return tr.text(say("Order {number} is marked as paid here, but not in {provider}"), with);
+        return tr.text(msg("Order {number} is marked as paid here, but not in {provider}"), with);
     case discrepancy_kind::refunded_at_provider:
-        return tr.text(say("{theirs} for order {number} was refunded directly in {provider}"), with);
+        return tr.text(msg("{theirs} for order {number} was refunded directly in {provider}"), with);
     }
     return {};
 }
 
-std::string_view resolution_label(resolution how)
+std::string_view resolution_label(resolution action)
 {
-    switch (how) {
+    switch (action) {
     case resolution::credit:
-        return say("Accept payment");
+        return msg("Accept payment");
     case resolution::refund:
-        return say("Issue refund");
+        return msg("Issue refund");
     case resolution::fine:
-        return say("Leave as is");
+        return msg("Leave as is");
     }
     return {};
 }
@@ -67,26 +67,26 @@ std::string_view account_status_tone(const seller_account* account)
 std::string account_status_label(const shop_translator& tr, const seller_account* account)
 {
     if (account == nullptr)
-        return tr.text(say("not set up"));
+        return tr.text(msg("not set up"));
     if (!account->is_enabled)
-        return with_test_suffix(tr, tr.text(say("turned off")), account->mode.is_test);
+        return with_test_suffix(tr, tr.text(msg("turned off")), account->mode.is_test);
     if (!account->last_error.empty())
-        return tr.text(say("API keys rejected"));
-    return tr.text(account->mode.is_test ? say("test mode: staff only") : say("operational"));
+        return tr.text(msg("API keys rejected"));
+    return tr.text(account->mode.is_test ? msg("test mode: staff only") : msg("operational"));
 }
 
 } // namespace
 
 async::task<http::response> payment_methods_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
-    const auto asked = query.text("seller");
+    const auto seller_param = query.text("seller");
     query.reject_unread_fields();
     managed_shops shops;
     std::vector<discrepancy> differences;
     const auto accounts = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        shops = load_managed_shops(tx, who, asked);
+        shops = load_managed_shops(tx, viewer, seller_param);
         if (shops.empty())
             return std::vector<seller_account>();
         differences = list_discrepancies(tx, shops.current().seller_id);
@@ -95,7 +95,7 @@ async::task<http::response> payment_methods_page(
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
 
-    const shop_translator tr(ctx.pages, who);
+    const shop_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"none", accounts.empty()}, {"any_differences", !differences.empty()}};
     data = with_navigation_tabs(std::move(data), tr, shops, "/payment-methods");
     std::optional<base::time_point> compared_at;
@@ -113,48 +113,48 @@ async::task<http::response> payment_methods_page(
     if (compared_at)
         data["compared"] = tr.time_ago(*compared_at);
     for (const auto& mismatch : differences) {
-        nlohmann::json one{{"sentence", discrepancy_text(tr, mismatch)},
+        nlohmann::json item{{"sentence", discrepancy_text(tr, mismatch)},
             {"when", tr.format_time(mismatch.found_at)},
             {"path", std::string(sales_path) + "/discrepancies/" + base::to_string(mismatch.discrepancy_id)}};
         if (mismatch.order_id)
-            one["order_path"] = path_of_order(*mismatch.order_id);
-        one["remedies"] = nlohmann::json::array();
+            item["order_path"] = path_of_order(*mismatch.order_id);
+        item["remedies"] = nlohmann::json::array();
         for (const auto r : mismatch.resolutions)
-            one["remedies"].push_back({{"how", base::name_of(r)}, {"words", tr.text(resolution_label(r))}});
-        data["differences"].push_back(std::move(one));
+            item["remedies"].push_back({{"how", base::name_of(r)}, {"words", tr.text(resolution_label(r))}});
+        data["differences"].push_back(std::move(item));
     }
-    co_return render_sales_page(ctx, who, "sales_payment_methods", data);
+    co_return render_sales_page(ctx, viewer, "sales_payment_methods", data);
 }
 
 // A discrepancy is resolved only once: a second request finds it resolved.
 async::task<http::response> handle_resolve_discrepancy(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request);
     const auto seller = form.text("seller");
-    const auto how = form.choice<resolution>("how");
+    const auto action = form.choice<resolution>("how");
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto shops = load_managed_shops(tx, who, seller);
+        const auto shops = load_managed_shops(tx, viewer, seller);
         const auto all = list_discrepancies(tx, shops.current().seller_id);
         if (std::ranges::find(all, id, &discrepancy::discrepancy_id) != all.end())
-            resolve_discrepancy(tx, by, id, how);
+            resolve_discrepancy(tx, by, id, action);
         return shops.shop_page_path("/payment-methods");
     });
     co_return http::response::redirect(path + "#differences");
 }
 
 async::task<http::response> handle_reconcile_now(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto f = site::submitted_form(request);
     const auto seller = f.text("seller");
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto shops = load_managed_shops(tx, who, seller);
+        const auto shops = load_managed_shops(tx, viewer, seller);
         request_reconciliation(tx, by, shops.current().seller_id);
         return shops.shop_page_path("/payment-methods");
     });

@@ -32,14 +32,14 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr auto term_labels = std::to_array<std::pair<term, std::string_view>>({
-    {term::forever, say("Lifetime access")},
-    {term::month, say("1 month, renewable")},
-    {term::year, say("1 year, renewable")},
-    {term::days, say("A set number of days")},
-    {term::until, say("Until a specific date")},
+    {term::forever, msg("Lifetime access")},
+    {term::month, msg("1 month, renewable")},
+    {term::year, msg("1 year, renewable")},
+    {term::days, msg("A set number of days")},
+    {term::until, msg("Until a specific date")},
 });
 
 // The form's fields as entered, to fill the form in again after an error.
@@ -48,7 +48,7 @@ struct product_fields
     std::string title, description, term = "forever", days, until, capacity, shares_capacity_with;
     std::string opening{}; // empty: the form did not ask
     std::map<currency, std::string> prices{};
-    std::set<std::string> opens{}; // "247644.0.17": course, module, lesson; "247644.0.0.<item>"
+    std::set<std::string> content_keys{}; // "247644.0.17": course, module, lesson; "247644.0.0.<item>"
 };
 BOOST_DESCRIBE_STRUCT(
     product_fields, (), (title, description, term, days, until, capacity, shares_capacity_with))
@@ -81,8 +81,8 @@ product_fields read_product_fields(site::form& form)
         if (auto price = form.text_or(("price-" + std::string(to_string(c))).c_str(), ""); !price.empty())
             out.prices[c] = std::move(price);
     out.opening = form.text_or("opening", "");
-    const auto opens = form.checked_boxes("content-");
-    out.opens = {opens.begin(), opens.end()};
+    const auto content_keys = form.checked_boxes("content-");
+    out.content_keys = {content_keys.begin(), content_keys.end()};
     return out;
 }
 
@@ -92,7 +92,7 @@ product_fields to_form_fields(const product& product, const site::reader& seen_b
     out.title = product.title;
     out.description = product.description;
     out.term = base::name_of(product.term);
-    out.opening = requires_passed_lessons(product.opens) ? "on_progress" : "immediate";
+    out.opening = requires_passed_lessons(product.unlock_mode) ? "on_progress" : "immediate";
     out.days = product.days == 0 ? "" : std::to_string(product.days);
     if (product.until)
         out.until = site::format_iso_date(texts::within_last_day(*product.until), seen_by);
@@ -102,7 +102,7 @@ product_fields to_form_fields(const product& product, const site::reader& seen_b
     for (const auto& m : product.prices)
         out.prices[m.currency] = shop_translator::format_plain_amount(m);
     for (const auto& c : product.contents)
-        out.opens.insert(content_key(c));
+        out.content_keys.insert(content_key(c));
     return out;
 }
 
@@ -116,73 +116,74 @@ std::optional<int> parse_capacity(const std::string& text)
 }
 
 // Returns `product` updated with the entered fields.
-product parse_product_fields(product product, const product_fields& entered, const site::reader& seen_by)
+product parse_product_fields(product product, const product_fields& form_values, const site::reader& seen_by)
 {
-    product.title = entered.title;
-    product.description = entered.description;
-    product.term = site::validate_choice<term>(entered.term, "term");
+    product.title = form_values.title;
+    product.description = form_values.description;
+    product.term = site::validate_choice<term>(form_values.term, "term");
     product.days = 0;
-    if (product.term == term::days && !entered.days.empty())
-        product.days = static_cast<int>(site::validate_number(entered.days, "days", 0, 100'000));
+    if (product.term == term::days && !form_values.days.empty())
+        product.days = static_cast<int>(site::validate_number(form_values.days, "days", 0, 100'000));
     product.until.reset();
-    if (const auto day = site::parse_day_range(entered.until, seen_by); day && product.term == term::until)
+    if (const auto day = site::parse_day_range(form_values.until, seen_by);
+        day && product.term == term::until)
         product.until = day->to;
-    product.capacity = parse_capacity(entered.capacity);
+    product.capacity = parse_capacity(form_values.capacity);
     product.shares_capacity_with.reset();
-    if (!entered.shares_capacity_with.empty())
+    if (!form_values.shares_capacity_with.empty())
         product.shares_capacity_with =
-            site::validate_uuid(entered.shares_capacity_with, "shares_capacity_with");
+            site::validate_uuid(form_values.shares_capacity_with, "shares_capacity_with");
     product.prices.clear();
-    for (const auto& [c, text] : entered.prices) {
+    for (const auto& [c, text] : form_values.prices) {
         const auto price = site::parse_money_input(text, c, "prices");
         // A draft shows its prices before it is put on sale. What is on sale would sell at once.
         if (price.is_guessed && product.state == product_state::on_sale)
-            throw validation_error("prices", say("Did you mean {amount} by “{typed}”? If so, enter {plain}."),
+            throw validation_error("prices", msg("Did you mean {amount} by “{typed}”? If so, enter {plain}."),
                 {{"typed", text}, {"amount", format_money(price.amount, seen_by.language)},
                     {"plain", shop_translator::format_plain_amount(price.amount)}});
         product.prices.push_back(price.amount);
     }
-    product.opens =
-        entered.opening.empty() ? unlock_mode::no_videos : validate_unlock_mode(entered.opening, "opening");
+    product.unlock_mode = form_values.opening.empty() ? unlock_mode::no_videos
+                                                      : validate_unlock_mode(form_values.opening, "opening");
     product.contents.clear();
-    for (const auto& key : entered.opens)
+    for (const auto& key : form_values.content_keys)
         product.contents.push_back(parse_content_key(key));
     return product;
 }
 
-product load_editable_product(db::transaction& tx, const visitor& who, const base::uuid& product_id)
+product load_editable_product(db::transaction& tx, const visitor& viewer, const base::uuid& product_id)
 {
     auto found = find_product(tx, product_id);
     if (!found)
         throw site::not_found("Product not found.", "id");
-    load_authorized_shop(tx, who, found->seller_id);
+    load_authorized_shop(tx, viewer, found->seller_id);
     return std::move(*found);
 }
 
 // The shop's courses. Its owner also gets their courses that nobody sells yet.
 std::vector<sold_course> list_offered_courses(
-    db::transaction& tx, const visitor& who, const managed_shops& shops)
+    db::transaction& tx, const visitor& viewer, const managed_shops& shops)
 {
     auto out = shops.current().courses;
     if (shops.is_owner())
         std::ranges::move(
-            list_sellable_courses(tx, site::rights_of(who, right::owner)), std::back_inserter(out));
+            list_sellable_courses(tx, site::rights_of(viewer, right::owner)), std::back_inserter(out));
     return out;
 }
 
 // A course joins the shop with the first product that contains it.
-void add_courses_to_shop(db::transaction& tx, const site::actor& by, const visitor& who,
+void add_courses_to_shop(db::transaction& tx, const site::actor& by, const visitor& viewer,
     const managed_shops& shops, const product& product)
 {
     if (!shops.is_owner())
         return;
-    const auto may = site::rights_of(who, right::owner);
+    const auto rights = site::rights_of(viewer, right::owner);
     seller_input changed{shops.current().name, shops.current().contact, {}};
-    for (const auto& c : list_sellable_courses(tx, may))
+    for (const auto& c : list_sellable_courses(tx, rights))
         if (std::ranges::count(product.contents, c.course_id, &content::course_id) > 0)
             changed.courses.push_back(c.course_id);
     if (!changed.courses.empty())
-        update_seller(tx, by, may, product.seller_id, changed);
+        update_seller(tx, by, rights, product.seller_id, changed);
 }
 
 // A new product that holds one whole course, or else one item of another daemon.
@@ -192,13 +193,13 @@ std::optional<product_fields> prefill_product(
     product_fields out;
     if (course.course_id == course_id) {
         out.title = course.title;
-        out.opens.insert(content_key({course_id}));
+        out.content_keys.insert(content_key({course_id}));
         return out;
     }
     for (const auto& item : list_sellable_items(tx, {course.course_id}))
         if (item.item_id == item_id) {
             out.title = item.title;
-            out.opens.insert(content_key({item.course_id, 0, 0, item.item_id}));
+            out.content_keys.insert(content_key({item.course_id, 0, 0, item.item_id}));
             return out;
         }
     return std::nullopt;
@@ -220,19 +221,21 @@ struct product_form
     std::vector<product> with_capacity; // the seller's other products whose seats can be shared
 };
 
-nlohmann::json content_checkboxes_json(const product_form& form, const product_fields& entered)
+nlohmann::json content_checkboxes_json(const product_form& form, const product_fields& form_values)
 {
-    const auto is_checked = [&](const content& entry) { return entered.opens.contains(content_key(entry)); };
+    const auto is_checked = [&](const content& entry) {
+        return form_values.content_keys.contains(content_key(entry));
+    };
     auto out = nlohmann::json::array();
     for (const auto& course : form.courses) {
-        nlohmann::json one{{"key", content_key({course.course_id})}, {"course_title", course.title},
+        nlohmann::json course_json{{"key", content_key({course.course_id})}, {"course_title", course.title},
             {"ticked", is_checked({course.course_id})}};
-        one["modules"] = nlohmann::json::array();
+        course_json["modules"] = nlohmann::json::array();
         bool any = false;
         for (const auto& course_module : form.outlines.at(course.course_id)) {
-            const content whole{course.course_id, course_module.module_id};
-            nlohmann::json module{{"key", content_key(whole)}, {"module_title", course_module.title},
-                {"ticked", is_checked(whole)}};
+            const content whole_module{course.course_id, course_module.module_id};
+            nlohmann::json module{{"key", content_key(whole_module)}, {"module_title", course_module.title},
+                {"ticked", is_checked(whole_module)}};
             module["lessons"] = nlohmann::json::array();
             bool is_open = false;
             for (const auto& lesson : course_module.lessons) {
@@ -243,41 +246,43 @@ nlohmann::json content_checkboxes_json(const product_form& form, const product_f
             }
             module["is_open"] = is_open;
             any = any || is_open || module["ticked"].get<bool>();
-            one["modules"].push_back(std::move(module));
+            course_json["modules"].push_back(std::move(module));
         }
-        one["goods"] = nlohmann::json::array();
+        course_json["goods"] = nlohmann::json::array();
         for (const auto& item : form.goods)
             if (item.course_id == course.course_id) {
                 const content entry{item.course_id, 0, 0, item.item_id};
-                one["goods"].push_back(
+                course_json["goods"].push_back(
                     {{"key", content_key(entry)}, {"what", item.title}, {"ticked", is_checked(entry)}});
             }
-        one["is_open"] = any;
-        one["has_modules"] = !one["modules"].empty();
-        out.push_back(std::move(one));
+        course_json["is_open"] = any;
+        course_json["has_modules"] = !course_json["modules"].empty();
+        out.push_back(std::move(course_json));
     }
     return out;
 }
 
-bool has_only_per_unit_items(const product_form& form, const product_fields& entered)
+bool has_only_per_unit_items(const product_form& form, const product_fields& form_values)
 {
     const auto quantity = std::ranges::count_if(form.goods, [&](const sellable_item& g) {
-        return g.is_by_piece && entered.opens.contains(content_key({g.course_id, 0, 0, g.item_id}));
+        return g.is_by_piece &&
+               form_values.content_keys.contains(content_key({g.course_id, 0, 0, g.item_id}));
     });
-    return quantity > 0 && quantity == std::ssize(entered.opens);
+    return quantity > 0 && quantity == std::ssize(form_values.content_keys);
 }
 
 // Shows the currencies that have a price or, if none has, the shop's usual currency.
 // The other currencies are collapsed.
-void add_price_fields(
-    nlohmann::json& data, const shop_translator& tr, const product_fields& entered, currency usual)
+void add_price_fields(nlohmann::json& data, const shop_translator& tr, const product_fields& form_values,
+    currency usual_currency)
 {
     for (const auto price_currency : all_currencies) {
-        const auto price = entered.prices.find(price_currency);
-        const bool is_there = price != entered.prices.end();
-        const bool in_front = is_there || (entered.prices.empty() && price_currency == usual);
-        data[in_front ? "prices" : "other_prices"].push_back({{"in", std::string(to_string(price_currency))},
-            {"name", tr.currency_name(price_currency)}, {"price", is_there ? price->second : std::string()}});
+        const auto price = form_values.prices.find(price_currency);
+        const bool has_price = price != form_values.prices.end();
+        const bool is_primary = has_price || (form_values.prices.empty() && price_currency == usual_currency);
+        data[is_primary ? "prices" : "other_prices"].push_back(
+            {{"in", std::string(to_string(price_currency))}, {"name", tr.currency_name(price_currency)},
+                {"price", has_price ? price->second : std::string()}});
     }
 }
 
@@ -292,21 +297,21 @@ void load_capacity(db::transaction& tx, product_form& form, const base::uuid& pr
     });
 }
 
-void add_capacity_fields(
-    nlohmann::json& data, const shop_translator& tr, const product_form& form, const product_fields& entered)
+void add_capacity_fields(nlohmann::json& data, const shop_translator& tr, const product_form& form,
+    const product_fields& form_values)
 {
     data["level"] = format_stock_level(tr, form.stock);
-    data["shows_ranks"] = !entered.capacity.empty() || !entered.shares_capacity_with.empty();
+    data["shows_ranks"] = !form_values.capacity.empty() || !form_values.shares_capacity_with.empty();
     data["can_share"] = !form.with_capacity.empty();
     for (const auto& product : form.with_capacity) {
         const auto id = base::to_string(product.product_id);
         data["to_share"].push_back(
-            {{"value", id}, {"text", product.title}, {"chosen", entered.shares_capacity_with == id}});
+            {{"value", id}, {"text", product.title}, {"chosen", form_values.shares_capacity_with == id}});
     }
 }
 
-async::task<http::response> render_product_form(const context& ctx, const visitor& who,
-    std::optional<std::string> seller, base::uuid product_id, std::optional<product_fields> sent,
+async::task<http::response> render_product_form(const context& ctx, const visitor& viewer,
+    std::optional<std::string> seller, base::uuid product_id, std::optional<product_fields> submitted,
     site::form_error error)
 {
     const auto view = co_await ctx.db.snapshot([&](db::transaction& tx) {
@@ -316,39 +321,39 @@ async::task<http::response> render_product_form(const context& ctx, const visito
             seller = base::to_string(out.saved->seller_id);
             out.parts = load_product_contents(tx, {product_id});
         }
-        out.shops = load_managed_shops(tx, who, seller);
+        out.shops = load_managed_shops(tx, viewer, seller);
         if (out.shops.empty())
             throw site::not_found("Product not found.");
         out.has_terms = find_seller_terms(tx, out.shops.current().seller_id).has_value();
         out.needs_seller_terms = needs_seller_terms(tx, out.shops.current().seller_id);
         std::vector<std::int64_t> courses;
-        out.courses = list_offered_courses(tx, who, out.shops);
+        out.courses = list_offered_courses(tx, viewer, out.shops);
         for (const auto& c : out.courses) {
             courses.push_back(c.course_id);
             out.outlines.emplace(c.course_id, load_course_outline(tx, c.course_id));
         }
         out.goods = list_sellable_items(tx, courses);
         out.accounts = list_provider_accounts(tx, out.shops.current().seller_id);
-        out.usual_currency = find_usual_currency(tx, out.shops.current().seller_id, who.language);
+        out.usual_currency = find_usual_currency(tx, out.shops.current().seller_id, viewer.language);
         load_capacity(tx, out, product_id);
         return out;
     });
-    const shop_translator tr(ctx.pages, who);
-    product_fields entered;
-    if (sent)
-        entered = *sent;
+    const shop_translator tr(ctx.pages, viewer);
+    product_fields form_values;
+    if (submitted)
+        form_values = *submitted;
     else if (view.saved)
-        entered = to_form_fields(*view.saved, tr.seen_by);
+        form_values = to_form_fields(*view.saved, tr.seen_by);
     else if (view.courses.size() == 1) {
-        const auto& only = view.courses.front();
-        entered.title = only.title;
-        entered.opens.insert(content_key({only.course_id}));
+        const auto& only_course = view.courses.front();
+        form_values.title = only_course.title;
+        form_values.content_keys.insert(content_key({only_course.course_id}));
     }
 
     nlohmann::json data{{"action", path_of_product_editor(product_id)},
         {"products_path", view.shops.shop_page_path("/products")},
         {"seller", base::to_string(view.shops.current().seller_id)}};
-    data.update(site::json_of(entered));
+    data.update(site::json_of(form_values));
     data["is_owner"] = view.shops.is_owner();
     data["shop_name"] = view.shops.current().name;
     add_form_error(data, error,
@@ -358,37 +363,38 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         [](const sold_course& course) { return course.purchase_required_since.has_value(); });
     for (const auto o : {unlock_mode::immediate, unlock_mode::on_progress})
         data["openings"].push_back({{"value", base::name_of(o)}, {"text", unlock_mode_text(tr, o)},
-            {"chosen", (entered.opening == "on_progress") == requires_passed_lessons(o)}});
-    data["heading"] = view.saved ? view.saved->title : tr.text(say("New product"));
+            {"chosen", (form_values.opening == "on_progress") == requires_passed_lessons(o)}});
+    data["heading"] = view.saved ? view.saved->title : tr.text(msg("New product"));
     if (view.saved) {
         data["link"] = ctx.site_url + path_of_product(product_id);
         data["terms_form"] =
             view.has_terms || !view.shops.is_owner() ? std::string() : view.shops.shop_page_path("/terms");
-        data["saved"] = product_card_json(tr, *view.saved, view.parts, who);
+        data["saved"] = product_card_json(tr, *view.saved, view.parts, viewer);
         data["saved"]["product_id"] = base::to_string(product_id);
         data["saved"]["is_on_sale"] = view.saved->state == product_state::on_sale;
         data["saved"]["may_renew"] = view.saved->term == term::month || view.saved->term == term::year;
-        data["saved"]["unlock_description"] = unlock_mode_text(tr, view.saved->opens);
+        data["saved"]["unlock_description"] = unlock_mode_text(tr, view.saved->unlock_mode);
         for (const auto& m : view.saved->prices)
             data["saved"]["understood"].push_back(tr.money_text(m));
         data["warnings"] = price_limit_warnings(tr, view.accounts, *view.saved);
     }
     for (const auto& [t, name] : term_labels)
         data["terms"].push_back({{"value", base::name_of(t)}, {"text", tr.text(name)},
-            {"chosen", entered.term == base::name_of(t)}});
-    add_price_fields(data, tr, entered, view.usual_currency);
-    add_capacity_fields(data, tr, view, entered);
-    data["courses"] = content_checkboxes_json(view, entered);
-    const bool is_sold_per_unit = has_only_per_unit_items(view, entered);
-    data["has_no_term"] = is_sold_per_unit && entered.term == base::name_of(term::forever);
+            {"chosen", form_values.term == base::name_of(t)}});
+    add_price_fields(data, tr, form_values, view.usual_currency);
+    add_capacity_fields(data, tr, view, form_values);
+    data["courses"] = content_checkboxes_json(view, form_values);
+    const bool is_sold_per_unit = has_only_per_unit_items(view, form_values);
+    data["has_no_term"] = is_sold_per_unit && form_values.term == base::name_of(term::forever);
     data["sells_at_once"] = is_sold_per_unit && !view.saved && !view.needs_seller_terms;
     data["is_paused"] = view.saved && view.saved->is_paused;
-    co_return render_sales_page(ctx, who, "sales_product", data);
+    co_return render_sales_page(ctx, viewer, "sales_product", data);
 }
 
 } // namespace
 
-async::task<http::response> new_product_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> new_product_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     auto seller = query.text("seller");
@@ -398,87 +404,90 @@ async::task<http::response> new_product_page(const context& ctx, http::request& 
     const auto item_id = item ? std::optional(site::validate_uuid(*item, "item")) : std::nullopt;
     const auto course_id =
         course ? site::validate_number(*course, "course", 1, std::numeric_limits<std::int64_t>::max()) : 0;
-    std::optional<product_fields> begun;
+    std::optional<product_fields> prefilled;
     auto find = [&](db::transaction& tx) {
-        auto shops = load_managed_shops(tx, who, std::nullopt);
-        for (; (item || course) && !begun && shops.current_index < shops.all.size(); ++shops.current_index)
-            for (const auto& offered : list_offered_courses(tx, who, shops))
+        auto shops = load_managed_shops(tx, viewer, std::nullopt);
+        for (; (item || course) && !prefilled && shops.current_index < shops.all.size();
+            ++shops.current_index)
+            for (const auto& offered : list_offered_courses(tx, viewer, shops))
                 if (auto found = prefill_product(tx, offered, course_id, item_id.value_or(base::uuid()))) {
                     seller = base::to_string(shops.current().seller_id);
-                    begun = std::move(found);
+                    prefilled = std::move(found);
                 }
         return shops.empty();
     };
-    const site::form_error nothing;
+    const site::form_error no_error;
     if (const bool has_no_shop = co_await ctx.db.snapshot(find); has_no_shop)
-        co_return co_await render_shop_setup(ctx, who, std::nullopt, nothing, item_id);
-    if ((item || course) && !begun) // it belongs to a shop that the visitor does not run
+        co_return co_await render_shop_setup(ctx, viewer, std::nullopt, no_error, item_id);
+    if ((item || course) && !prefilled) // it belongs to a shop that the visitor does not run
         co_return http::response::redirect(std::string(sales_path));
     const auto id = base::new_uuid();
-    co_return co_await render_product_form(ctx, who, seller, id, begun, nothing);
+    co_return co_await render_product_form(ctx, viewer, seller, id, prefilled, no_error);
 }
 
-async::task<http::response> product_form_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> product_form_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    const auto elsewhere = co_await ctx.db.snapshot([&](db::transaction& tx) {
+    const auto external_editor_path = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto found = find_product(tx, id);
-        return found && !found->staff_path.empty() ? load_editable_product(tx, who, id).staff_path
+        return found && !found->staff_path.empty() ? load_editable_product(tx, viewer, id).staff_path
                                                    : std::string();
     });
-    if (!elsewhere.empty())
-        co_return http::response::redirect(elsewhere);
-    const site::form_error nothing;
-    co_return co_await render_product_form(ctx, who, std::nullopt, id, std::nullopt, nothing);
+    if (!external_editor_path.empty())
+        co_return http::response::redirect(external_editor_path);
+    const site::form_error no_error;
+    co_return co_await render_product_form(ctx, viewer, std::nullopt, id, std::nullopt, no_error);
 }
 
 // Idempotent: a resent form saves the same values.
-async::task<http::response> save_product_form(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> save_product_form(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request, site::form::signed_in_limits);
     const auto seller = form.text("seller");
-    const auto entered = read_product_fields(form);
+    const auto form_values = read_product_fields(form);
     const bool sells_at_once = form.text_if_sent("sell").has_value();
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    const auto seen_by = site::reader_of(who);
+    const auto by = viewer.as_actor(request);
+    const auto seen_by = site::reader_of(viewer);
     const auto error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
             auto item = find_product(tx, id).value_or(product{});
             item.product_id = id;
-            const auto shops = load_managed_shops(tx, who, seller);
+            const auto shops = load_managed_shops(tx, viewer, seller);
             item.seller_id = shops.current().seller_id;
             if (sells_at_once)
                 item.state = product_state::on_sale;
-            item = parse_product_fields(std::move(item), entered, seen_by);
-            add_courses_to_shop(tx, by, who, shops, item);
-            authorize_and_save_product(tx, by, who, item);
+            item = parse_product_fields(std::move(item), form_values, seen_by);
+            add_courses_to_shop(tx, by, viewer, shops, item);
+            authorize_and_save_product(tx, by, viewer, item);
         }));
     if (!error.empty())
-        co_return co_await render_product_form(ctx, who, seller, id, entered, error);
+        co_return co_await render_product_form(ctx, viewer, seller, id, form_values, error);
     co_return http::response::redirect(path_of_product_editor(id));
 }
 
 // Puts the product on sale, or withdraws it. Idempotent.
 async::task<http::response> handle_set_product_state(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request);
     const auto state = site::validate_choice_among<product_state>(
         form.text("state"), "state", {product_state::on_sale, product_state::withdrawn});
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            auto p = load_editable_product(tx, who, id);
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            auto p = load_editable_product(tx, viewer, id);
             p.state = state;
-            authorize_and_save_product(tx, by, who, p);
+            authorize_and_save_product(tx, by, viewer, p);
         }));
     if (!error.empty())
-        co_return co_await render_product_form(ctx, who, std::nullopt, id, std::nullopt, error);
+        co_return co_await render_product_form(ctx, viewer, std::nullopt, id, std::nullopt, error);
     co_return http::response::redirect(path_of_product_editor(id));
 }
 

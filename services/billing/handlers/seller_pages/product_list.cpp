@@ -22,7 +22,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string format_prices(const shop_translator& tr, const product& product)
 {
@@ -31,7 +31,7 @@ std::string format_prices(const shop_translator& tr, const product& product)
     std::string out;
     for (const auto& m : product.prices)
         out += (out.empty() ? "" : " · ") + tr.money_text(m);
-    return out.empty() ? tr.text(say("no price yet")) : out;
+    return out.empty() ? tr.text(msg("no price yet")) : out;
 }
 
 // The course's lessons as checkboxes: the checked lessons are free for everybody.
@@ -60,16 +60,16 @@ nlohmann::json unlock_mode_prompt_json(
     auto out = nlohmann::json::array();
     for (const auto& p : products)
         out.push_back({{"product_id", base::to_string(p.product_id)}, {"product_title", p.title},
-            {"ticked", p.on_progress}, {"buyers", tr.plural(say("{n} buyer"), say("{n} buyers"), p.buyers)}});
+            {"ticked", p.on_progress}, {"buyers", tr.plural(msg("{n} buyer"), msg("{n} buyers"), p.buyers)}});
     return out;
 }
 
 } // namespace
 
-async::task<http::response> products_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> products_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
-    const auto asked = query.text("seller");
+    const auto seller_param = query.text("seller");
     query.reject_unread_fields();
     managed_shops shops;
     std::vector<content_view> parts;
@@ -77,7 +77,7 @@ async::task<http::response> products_page(const context& ctx, http::request& req
     std::map<std::int64_t, std::vector<outlined_module>> outlines; // of paywalled courses
     std::map<base::uuid, std::optional<stock_level>> levels;       // by product
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        shops = load_managed_shops(tx, who, asked);
+        shops = load_managed_shops(tx, viewer, seller_param);
         if (shops.empty())
             return std::vector<product>();
         auto out = list_seller_products(tx, shops.current().seller_id);
@@ -100,20 +100,21 @@ async::task<http::response> products_page(const context& ctx, http::request& req
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
 
-    const shop_translator tr(ctx.pages, who);
+    const shop_translator tr(ctx.pages, viewer);
     auto data =
         with_navigation_tabs({{"none", found.empty()}, {"new_path", shops.shop_page_path("/new-product")}},
             tr, shops, "/products");
     for (const auto& product : found) {
-        std::vector<content_view> own;
+        std::vector<content_view> product_parts;
         for (const auto& part : parts)
             if (part.product_id == product.product_id)
-                own.push_back(part);
+                product_parts.push_back(part);
         data[product.state == product_state::withdrawn ? "withdrawn" : "products"].push_back(
             {{"path", path_of_product_editor(product.product_id)}, {"title", product.title},
                 {"prices", format_prices(tr, product)}, {"term", format_access_term(tr, product)},
                 {"level", format_stock_level(tr, levels[product.product_id])},
-                {"size", own.empty() ? std::string() : format_content_summary(tr, own, product.title)},
+                {"size", product_parts.empty() ? std::string()
+                                               : format_content_summary(tr, product_parts, product.title)},
                 {"is_awaited", std::ranges::count(awaited, product.product_id) > 0},
                 {"waiting_path", path_of_product_editor(product.product_id) + "/waitlist"},
                 {"is_on_sale", product.state == product_state::on_sale}});
@@ -122,31 +123,32 @@ async::task<http::response> products_page(const context& ctx, http::request& req
     data["any_for_everybody"] = !std::ranges::all_of(
         shops.current().courses, [](const auto& c) { return c.purchase_required_since.has_value(); });
     for (const auto& course : shops.current().courses) {
-        nlohmann::json one{{"course_title", course.title},
+        nlohmann::json course_json{{"course_title", course.title},
             {"is_for_buyers", course.purchase_required_since.has_value()},
             {"path", std::string(sales_path) + "/courses/" + std::to_string(course.course_id)}};
         if (course.purchase_required_since) {
-            one["may_free"] = site::rights_of(who, right::free_access).can_edit(course.course_id);
-            one["since"] = tr.format_day(*course.purchase_required_since);
-            one["free_lessons_path"] = "/admin/courses/" + std::to_string(course.course_id) + "#lessons";
-            one["modules"] = free_lesson_checkboxes(course, outlines.at(course.course_id));
+            course_json["may_free"] = site::rights_of(viewer, right::free_access).can_edit(course.course_id);
+            course_json["since"] = tr.format_day(*course.purchase_required_since);
+            course_json["free_lessons_path"] =
+                "/admin/courses/" + std::to_string(course.course_id) + "#lessons";
+            course_json["modules"] = free_lesson_checkboxes(course, outlines.at(course.course_id));
             if (const auto n = course.free_lessons.size(); n > 0)
-                one["free"] =
-                    tr.plural(say("{n} free lesson"), say("{n} free lessons"), static_cast<std::int64_t>(n));
+                course_json["free"] =
+                    tr.plural(msg("{n} free lesson"), msg("{n} free lessons"), static_cast<std::int64_t>(n));
         }
-        data["courses"].push_back(std::move(one));
+        data["courses"].push_back(std::move(course_json));
     }
-    co_return render_sales_page(ctx, who, "sales_products", data);
+    co_return render_sales_page(ctx, viewer, "sales_products", data);
 }
 
 // Before a course is paywalled, asks the seller how its products on sale should unlock from then on. Idempotent: a
 // resent form changes nothing.
 async::task<http::response> handle_set_course_paywall(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto course_id = site::path_id(request, "id");
     auto form = site::submitted_form(request, site::form::signed_in_limits);
-    const bool yes = form.text("for_buyers") == "yes";
+    const bool requires_purchase = form.text("for_buyers") == "yes";
     const auto seller = form.text("seller");
     std::vector<std::int64_t> free;
     for (const auto& id : form.checked_boxes("free-"))
@@ -156,11 +158,11 @@ async::task<http::response> handle_set_course_paywall(
     for (const auto& id : form.checked_boxes("passing-"))
         on_progress.push_back(site::validate_uuid(id, "passing"));
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    std::vector<product_of_course> to_ask;
+    const auto by = viewer.as_actor(request);
+    std::vector<product_of_course> products_to_confirm;
     std::string title;
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto shops = load_managed_shops(tx, who, seller);
+        const auto shops = load_managed_shops(tx, viewer, seller);
         if (shops.empty())
             throw site::not_found("This course has no seller.", "course");
         const auto& courses = shops.current().courses;
@@ -168,25 +170,25 @@ async::task<http::response> handle_set_course_paywall(
         if (course == courses.end())
             throw site::not_found("This course has no seller.", "course");
         title = course->title;
-        const bool switches = yes != course->purchase_required_since.has_value();
+        const bool changes_paywall = requires_purchase != course->purchase_required_since.has_value();
         if (course->purchase_required_since || !free.empty()) // lessons may become free
-            require_gift_permission(who, course_id);
-        to_ask.clear();
-        if (switches && yes && !has_answered)
-            to_ask = products_of_course(tx, course_id);
-        if (to_ask.empty()) {
-            set_course_paywall(tx, by, site::rights_of(who), course_id, yes, free);
-            if (switches)
+            require_gift_permission(viewer, course_id);
+        products_to_confirm.clear();
+        if (changes_paywall && requires_purchase && !has_answered)
+            products_to_confirm = products_of_course(tx, course_id);
+        if (products_to_confirm.empty()) {
+            set_course_paywall(tx, by, site::rights_of(viewer), course_id, requires_purchase, free);
+            if (changes_paywall)
                 set_unlock_modes(tx, by, course_id, on_progress);
         }
         return shops.shop_page_path("/products");
     });
-    if (!to_ask.empty()) {
-        const shop_translator tr(ctx.pages, who);
+    if (!products_to_confirm.empty()) {
+        const shop_translator tr(ctx.pages, viewer);
         const nlohmann::json data{{"course_title", title}, {"seller", seller}, {"products_path", path},
             {"action", std::string(sales_path) + "/courses/" + std::to_string(course_id)},
-            {"products", unlock_mode_prompt_json(tr, to_ask)}};
-        co_return render_sales_page(ctx, who, "sales_course_paywall", data);
+            {"products", unlock_mode_prompt_json(tr, products_to_confirm)}};
+        co_return render_sales_page(ctx, viewer, "sales_course_paywall", data);
     }
     co_return http::response::redirect(path + "#courses");
 }

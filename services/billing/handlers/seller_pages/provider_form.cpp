@@ -23,7 +23,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 using choices = std::vector<std::pair<std::string_view, std::string_view>>;
 
@@ -50,46 +50,46 @@ struct provider_form
 
 provider_form provider_form_of(std::string_view provider)
 {
-    static const choices tax_systems{{"1", say("General tax system")}, {"2", say("Simplified tax (income)")},
-        {"3", say("Simplified tax (income minus expenses)")}, {"4", say("Imputed income tax")},
-        {"5", say("Agricultural tax")}, {"6", say("Patent tax system")},
-        {"self_employed", say("Self-employed: I issue receipts in the “My Tax” app")}};
-    static const choices vat_codes{{"1", say("No VAT")}, {"2", "0 %"}, {"3", "10 %"}, {"4", "20 %"},
+    static const choices tax_systems{{"1", msg("General tax system")}, {"2", msg("Simplified tax (income)")},
+        {"3", msg("Simplified tax (income minus expenses)")}, {"4", msg("Imputed income tax")},
+        {"5", msg("Agricultural tax")}, {"6", msg("Patent tax system")},
+        {"self_employed", msg("Self-employed: I issue receipts in the “My Tax” app")}};
+    static const choices vat_codes{{"1", msg("No VAT")}, {"2", "0 %"}, {"3", "10 %"}, {"4", "20 %"},
         {"11", "22 %"}, {"7", "5 %"}, {"8", "7 %"}, {"5", "10/110"}, {"6", "20/120"}, {"12", "22/122"},
         {"9", "5/105"}, {"10", "7/107"}};
-    static const choices receipts{{"seller", say("I issue receipts myself")},
-        {"self_employed", say("I issue receipts in the “My Tax” app (self-employed)")},
-        {"nobody", say("Receipts are not required")}};
-    const provider_setting issued{"receipts", say("Who issues receipts"), receipts};
+    static const choices receipts{{"seller", msg("I issue receipts myself")},
+        {"self_employed", msg("I issue receipts in the “My Tax” app (self-employed)")},
+        {"nobody", msg("Receipts are not required")}};
+    const provider_setting issued{"receipts", msg("Who issues receipts"), receipts};
     if (provider == "yookassa")
         return {
-            {{"shop_id", say("Shop ID")},
-                {"tax_system", say("Tax system"), tax_systems, false,
-                    say("YooKassa no longer issues receipts for self-employed sellers. Issue them in the “My Tax” "
+            {{"shop_id", msg("Shop ID")},
+                {"tax_system", msg("Tax system"), tax_systems, false,
+                    msg("YooKassa no longer issues receipts for self-employed sellers. Issue them in the “My Tax” "
                         "app. Each order page shows a reminder.")},
-                {"vat_code", say("VAT rate on receipts"), vat_codes}},
-            say("Secret key"),
-            say("Find the shop ID and secret key in your YooKassa account under “Integration” → “API keys”."),
-            say("Enter this URL in your YooKassa account under “Integration” → “HTTP notifications” to "
+                {"vat_code", msg("VAT rate on receipts"), vat_codes}},
+            msg("Secret key"),
+            msg("Find the shop ID and secret key in your YooKassa account under “Integration” → “API keys”."),
+            msg("Enter this URL in your YooKassa account under “Integration” → “HTTP notifications” to "
                 "confirm payments instantly.")};
     if (provider == "stripe")
-        return {{issued}, say("Secret key"),
-            say("For cards issued outside Russia. Find the key in your Stripe dashboard under “Developers” "
+        return {{issued}, msg("Secret key"),
+            msg("For cards issued outside Russia. Find the key in your Stripe dashboard under “Developers” "
                 "→ “API keys”."),
-            say("Add this URL in your Stripe dashboard under “Developers” → “Webhooks”, with the events "
+            msg("Add this URL in your Stripe dashboard under “Developers” → “Webhooks”, with the events "
                 "checkout.session.*, refund.* and charge.dispute.*. Then enter the signing secret below."),
-            say("Webhook signing secret")};
+            msg("Webhook signing secret")};
     if (provider == "crypto_pay")
-        return {{issued}, say("App token"), say("Get the token from @CryptoBot: Crypto Pay → Create App."),
-            say("Enter this URL in @CryptoBot under “Webhooks” for your app to confirm payments instantly."),
+        return {{issued}, msg("App token"), msg("Get the token from @CryptoBot: Crypto Pay → Create App."),
+            msg("Enter this URL in @CryptoBot under “Webhooks” for your app to confirm payments instantly."),
             {},
-            say("Russian law prohibits sellers in Russia from accepting cryptocurrency for goods and "
+            msg("Russian law prohibits sellers in Russia from accepting cryptocurrency for goods and "
                 "services.")};
     if (provider == "stars")
-        return {{issued}, {}, say("Buyers pay in Telegram, and the Stars are credited to your bot."), {}};
+        return {{issued}, {}, msg("Buyers pay in Telegram, and the Stars are credited to your bot."), {}};
     if (provider == "transfer")
-        return {{{"details", say("Bank details"), {}, true}, issued}, {},
-            say("Buyers use these details to make a transfer. You confirm each payment when it arrives."),
+        return {{{"details", msg("Bank details"), {}, true}, issued}, {},
+            msg("Buyers use these details to make a transfer. You confirm each payment when it arrives."),
             {}};
     return {};
 }
@@ -124,15 +124,15 @@ void add_test_mode_data(
 }
 
 nlohmann::json affected_subscribers_json(
-    db::transaction& tx, const shop_translator& tr, const visitor& who, const seller_account& account)
+    db::transaction& tx, const shop_translator& tr, const visitor& viewer, const seller_account& account)
 {
     constexpr std::size_t max_named = 20;
     auto cards = list_subscriber_cards(tx, account.account_id);
     nlohmann::json out{{"count", cards.size()}, {"has_more", cards.size() > max_named},
-        {"label", tr.plural(say("Save anyway. This affects {n} subscription"),
-                      say("Save anyway. This affects {n} subscriptions"), std::ssize(cards))}};
+        {"label", tr.plural(msg("Save anyway. This affects {n} subscription"),
+                      msg("Save anyway. This affects {n} subscriptions"), std::ssize(cards))}};
     cards.resize(std::min(cards.size(), max_named));
-    const site::contact_links links(tx, who, cards, &subscriber_card::user_id, right::sales);
+    const site::contact_links links(tx, viewer, cards, &subscriber_card::user_id, right::sales);
     for (const auto& card : cards) {
         out["subscribers"].push_back({{"title", card.title}});
         links.add_to(out["subscribers"].back(), card.user_id, card.email);
@@ -141,30 +141,30 @@ nlohmann::json affected_subscribers_json(
 }
 
 nlohmann::json renewal_setting_json(const std::string& provider, const std::optional<seller_account>& account,
-    const std::optional<account_fields>& sent)
+    const std::optional<account_fields>& submitted)
 {
     const bool needs_approval = provider == "yookassa";
-    const bool is_on = account ? account->renewal == "on" : !needs_approval;
-    return {{"ticked", sent ? sent->offers_renewal : is_on}, {"needs_approval", needs_approval},
-        {"is_rejected", account && account->renewal == "rejected"}};
+    const bool is_renewal_enabled = account ? account->renewal == "on" : !needs_approval;
+    return {{"ticked", submitted ? submitted->offers_renewal : is_renewal_enabled},
+        {"needs_approval", needs_approval}, {"is_rejected", account && account->renewal == "rejected"}};
 }
 
-async::task<http::response> render_provider_form(const context& ctx, const visitor& who, std::string name,
-    std::optional<std::string> asked, std::optional<account_fields> sent, site::form_error error)
+async::task<http::response> render_provider_form(const context& ctx, const visitor& viewer, std::string name,
+    std::optional<std::string> seller_param, std::optional<account_fields> submitted, site::form_error error)
 {
     const auto* provider = ctx.payments.find_provider(name);
     managed_shops shops;
     std::vector<product> products;
     nlohmann::json affected;
-    const shop_translator tr(ctx.pages, who);
+    const shop_translator tr(ctx.pages, viewer);
     const auto account = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        shops = load_managed_shops(tx, who, asked);
+        shops = load_managed_shops(tx, viewer, seller_param);
         if (provider == nullptr || shops.empty())
             throw site::not_found("Payment provider not found.");
         products = list_seller_products(tx, shops.current().seller_id);
         auto found = find_account_by_provider(tx, shops.current().seller_id, name);
         if (found && error.field == "subscriptions_affected")
-            affected = affected_subscribers_json(tx, tr, who, *found);
+            affected = affected_subscribers_json(tx, tr, viewer, *found);
         return found;
     });
     const auto form = provider_form_of(name);
@@ -200,25 +200,26 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
         std::string value = account && account->settings.contains(key)
                                 ? account->settings[key].get<std::string>()
                                 : std::string();
-        if (sent)
-            value = sent->settings[key];
-        nlohmann::json one{{"name", key}, {"label", tr.text(setting.label)}, {"value", value},
+        if (submitted)
+            value = submitted->settings[key];
+        nlohmann::json field_json{{"name", key}, {"label", tr.text(setting.label)}, {"value", value},
             {"has_lines", setting.is_multiline},
             {"fault", error.field == key ? error.sentence : std::string()}};
-        one["hint"] = setting.hint.empty() ? std::string() : tr.text(setting.hint);
-        one["one_of"] = nlohmann::json::array();
+        field_json["hint"] = setting.hint.empty() ? std::string() : tr.text(setting.hint);
+        field_json["one_of"] = nlohmann::json::array();
         for (const auto& [choice, text] : setting.one_of)
-            one["one_of"].push_back({{"value", std::string(choice)}, {"chosen", choice == value},
+            field_json["one_of"].push_back({{"value", std::string(choice)}, {"chosen", choice == value},
                 {"text", text.find('%') == text.npos && text.find('/') == text.npos ? tr.text(text)
                                                                                     : std::string(text)}});
-        data[setting.one_of.empty() ? "written" : "choices"].push_back(std::move(one));
+        data[setting.one_of.empty() ? "written" : "choices"].push_back(std::move(field_json));
     }
     for (const auto candidate_currency : all_currencies) {
         const std::string key(to_string(candidate_currency));
-        const bool is_checked = sent      ? std::ranges::find(sent->currencies, key) != sent->currencies.end()
-                                : account ? std::ranges::find(account->currencies, candidate_currency) !=
-                                                account->currencies.end()
-                                          : true;
+        const bool is_checked =
+            submitted ? std::ranges::find(submitted->currencies, key) != submitted->currencies.end()
+            : account
+                ? std::ranges::find(account->currencies, candidate_currency) != account->currencies.end()
+                : true;
         if (const auto limits = format_payment_limits(tr, name, candidate_currency); !limits.empty())
             data["limits"].push_back(limits);
         if (provider->supports_currency(candidate_currency))
@@ -226,85 +227,86 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
                 {{"in", key}, {"name", tr.currency_name(candidate_currency)}, {"ticked", is_checked}});
     }
     if (provider_can_renew(name))
-        data["renewal"] = renewal_setting_json(name, account, sent);
+        data["renewal"] = renewal_setting_json(name, account, submitted);
     data["several"] = data["currencies"].size() > 1;
-    co_return render_sales_page(ctx, who, "sales_provider", data);
+    co_return render_sales_page(ctx, viewer, "sales_provider", data);
 }
 
 } // namespace
 
 async::task<http::response> provider_settings_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto seller = query.text("seller");
     query.reject_unread_fields();
     const auto name = request.path_parameters.at("provider");
-    const site::form_error nothing;
-    co_return co_await render_provider_form(ctx, who, name, seller, std::nullopt, nothing);
+    const site::form_error no_error;
+    co_return co_await render_provider_form(ctx, viewer, name, seller, std::nullopt, no_error);
 }
 
 // Tests the account at the provider, and saves the account if it works. A resent form tests and saves again. Saving
 // never switches on a payment method that is off.
-async::task<http::response> save_provider_form(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> save_provider_form(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto name = request.path_parameters.at("provider");
     auto form = site::submitted_form(request);
     const auto seller = form.text("seller");
-    account_fields entered;
+    account_fields form_values;
     account_input params;
     params.provider = name;
     for (const auto& s : provider_form_of(name).settings)
-        params.settings[std::string(s.name)] = entered.settings[std::string(s.name)] =
+        params.settings[std::string(s.name)] = form_values.settings[std::string(s.name)] =
             form.text(std::string(s.name).c_str());
     params.secret = base::secret(std::string(base::trimmed(form.text_or("secret", ""))));
     if (!provider_form_of(name).webhook_secret.empty())
         params.webhook_secret = base::secret(std::string(base::trimmed(form.text_or("webhook_secret", ""))));
-    params.offers_renewal = entered.offers_renewal = form.text_or("offers_renewal", "") == "on";
+    params.offers_renewal = form_values.offers_renewal = form.text_or("offers_renewal", "") == "on";
     params.subscriptions_affected = site::validate_number(
         form.text_or("subscriptions_affected", "0"), "subscriptions_affected", 0, INT32_MAX);
-    entered.currencies = form.checked_boxes("in-");
-    for (const auto& in : entered.currencies)
-        if (const auto c = parse_currency(in))
+    form_values.currencies = form.checked_boxes("in-");
+    for (const auto& selected_currency : form_values.currencies)
+        if (const auto c = parse_currency(selected_currency))
             params.currencies.push_back(*c);
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     auto work = [&]() -> async::task<void> {
         params.is_enabled = co_await ctx.db.snapshot([&](db::transaction& tx) {
-            params.seller_id = load_managed_shops(tx, who, seller).current().seller_id;
-            const auto known = find_account_by_provider(tx, params.seller_id, name);
-            return known ? known->is_enabled : provider_form_of(name).caution.empty();
+            params.seller_id = load_managed_shops(tx, viewer, seller).current().seller_id;
+            const auto existing = find_account_by_provider(tx, params.seller_id, name);
+            return existing ? existing->is_enabled : provider_form_of(name).caution.empty();
         });
-        bool is_away = false;
+        bool is_provider_down = false;
         try {
             co_await ctx.payments.verify_and_save_account(by, params);
         }
         catch (const base::dependency_down&) {
-            is_away = true;
+            is_provider_down = true;
         }
-        if (is_away)
+        if (is_provider_down)
             throw validation_error("secret",
-                say("The payment provider is not responding. Nothing was saved. Try again in a minute."));
+                msg("The payment provider is not responding. Nothing was saved. Try again in a minute."));
     };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, work());
+    const auto error = co_await site::catch_form_error(ctx.pages, viewer, work());
     if (!error.empty())
-        co_return co_await render_provider_form(ctx, who, name, seller, entered, error);
+        co_return co_await render_provider_form(ctx, viewer, name, seller, form_values, error);
     co_return http::response::redirect(
         std::string(sales_path) + "/payment-methods/" + name + "?seller=" + seller);
 }
 
 // Switches the account on or off. Idempotent.
 async::task<http::response> handle_toggle_provider(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto name = request.path_parameters.at("provider");
     auto form = site::submitted_form(request);
     const auto seller = form.text("seller");
     const bool is_enabled = site::validate_one_of(form.text("state"), "state", {"on", "off"}) == "on";
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto shops = load_managed_shops(tx, who, seller);
+        const auto shops = load_managed_shops(tx, viewer, seller);
         for (const auto& a : list_provider_accounts(tx, shops.current().seller_id))
             if (a.provider == name)
                 set_account_enabled(tx, by, a.account_id, is_enabled);

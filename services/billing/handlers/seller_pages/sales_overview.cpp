@@ -24,7 +24,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 struct overview
 {
@@ -45,23 +45,24 @@ struct overview
     bool needs_seller_terms = false;
 };
 
-overview load_overview(db::transaction& tx, const visitor& who, const std::optional<std::string>& asked,
-    const std::string& in, const site::report_period& period)
+overview load_overview(db::transaction& tx, const visitor& viewer,
+    const std::optional<std::string>& seller_param, const std::string& currency_code,
+    const site::report_period& period)
 {
     overview out;
-    out.shops = load_managed_shops(tx, who, asked);
+    out.shops = load_managed_shops(tx, viewer, seller_param);
     if (out.shops.empty())
         return out;
     const auto& id = out.shops.current().seller_id;
-    out.report = load_sales_report(tx, id, in, period);
-    out.recent = load_recent_sales(
-        tx, id, out.report.in, site::recent_day_starts(base::now(), 1, site::reader_of(who)).front());
+    out.report = load_sales_report(tx, id, currency_code, period);
+    out.recent = load_recent_sales(tx, id, out.report.shown_currency,
+        site::recent_day_starts(base::now(), 1, site::reader_of(viewer)).front());
     out.products = list_seller_products(tx, id);
     out.accounts = list_provider_accounts(tx, id);
     // Items that need attention are loaded only for those who may act on them.
-    if (site::rights_of(who, right::free_access).can_edit_any())
+    if (site::rights_of(viewer, right::free_access).can_edit_any())
         out.pending_transfers = list_pending_transfers(tx, id);
-    if (has_shop_permission(who, out.shops.current(), right::refunds)) {
+    if (has_shop_permission(viewer, out.shops.current(), right::refunds)) {
         out.requests = pending_refund_requests(tx, id);
         out.stuck = list_stuck_refunds(tx, id);
         out.duplicates = find_duplicate_purchases(tx, id);
@@ -69,10 +70,10 @@ overview load_overview(db::transaction& tx, const visitor& who, const std::optio
     if (out.shops.is_owner())
         out.discrepancies = list_discrepancies(tx, id);
     out.imbalances = list_ledger_imbalances(tx, id);
-    out.courses_left = list_sellable_courses(tx, site::rights_of(who, right::owner));
+    out.courses_left = list_sellable_courses(tx, site::rights_of(viewer, right::owner));
     out.has_terms = find_seller_terms(tx, id).has_value();
     out.needs_seller_terms = needs_seller_terms(tx, id);
-    out.notification_frequency = load_notification_frequency(tx, id, who.user_id);
+    out.notification_frequency = load_notification_frequency(tx, id, viewer.user_id);
     return out;
 }
 
@@ -80,8 +81,8 @@ overview load_overview(db::transaction& tx, const visitor& who, const std::optio
 struct setup_step
 {
     bool is_done = false;
-    std::string_view what, action_label; // the sentence, and its button
-    std::string path;                    // empty: a team member is viewing a step that only the owner can do
+    std::string_view sentence, action_label; // the step, and its button
+    std::string path; // empty: a team member is viewing a step that only the owner can do
 };
 
 std::vector<setup_step> setup_steps(const overview& figures)
@@ -99,33 +100,35 @@ std::vector<setup_step> setup_steps(const overview& figures)
     };
     if (!figures.products.empty() &&
         std::ranges::all_of(figures.products, &product::is_free)) // no money, so no legal data
-        return {{is_on_sale, say("Put your product on sale"), say("View product"), offer}};
+        return {{is_on_sale, msg("Put your product on sale"), msg("View product"), offer}};
     std::vector<setup_step> out{
-        {is_priced, say("Describe your product and set a price"), say("Create product"), offer},
-        {is_paid, say("Set up a payment method"), say("Select"), owners("/payment-methods")},
-        {is_on_sale, say("Put your product on sale"), say("View product"), offer}};
+        {is_priced, msg("Describe your product and set a price"), msg("Create product"), offer},
+        {is_paid, msg("Set up a payment method"), msg("Select"), owners("/payment-methods")},
+        {is_on_sale, msg("Put your product on sale"), msg("View product"), offer}};
     if (figures.has_terms ||
         figures
             .needs_seller_terms) // an existing seller keeps selling, and is prompted under "Needs attention"
         out.insert(out.end() - 1,
-            {figures.has_terms, say("Add seller details and terms"), say("Add details"), owners("/terms")});
+            {figures.has_terms, msg("Add seller details and terms"), msg("Add details"), owners("/terms")});
     return out;
 }
 
 struct overview_presenter : shop_translator
 {
-    overview_presenter(const site::pages& site_pages, const visitor& who, const overview& seen)
-        : shop_translator(site_pages, who), figures(seen), steps(setup_steps(seen))
+    overview_presenter(const site::pages& site_pages, const visitor& viewer, const overview& loaded_figures)
+        : shop_translator(site_pages, viewer), figures(loaded_figures), steps(setup_steps(loaded_figures))
     {}
 
     // Today's earnings or, before the first sale, the number of steps that are left.
     std::string earnings_or_setup_headline() const
     {
-        if (const auto left = std::ranges::count(steps, false, &setup_step::is_done); left > 0)
-            return plural(say("{n} step to your first sale"), say("{n} steps to your first sale"), left);
+        if (const auto steps_left = std::ranges::count(steps, false, &setup_step::is_done); steps_left > 0)
+            return plural(
+                msg("{n} step to your first sale"), msg("{n} steps to your first sale"), steps_left);
         const auto today = figures.recent.today;
-        return today == 0 ? text(say("No sales yet today"))
-                          : text(say("Today: {total}"), {{"total", money_text({today, figures.report.in})}});
+        return today == 0 ? text(msg("No sales yet today"))
+                          : text(msg("Today: {total}"),
+                                {{"total", money_text({today, figures.report.shown_currency})}});
     }
 
     nlohmann::json setup_steps_json() const
@@ -133,10 +136,11 @@ struct overview_presenter : shop_translator
         auto out = nlohmann::json::array();
         bool is_next = true;
         for (const auto& step : steps) {
-            nlohmann::json one{{"is_done", step.is_done}, {"sentence", text(step.what)}, {"path", step.path}};
+            nlohmann::json step_json{
+                {"is_done", step.is_done}, {"sentence", text(step.sentence)}, {"path", step.path}};
             if (!step.is_done && !step.path.empty() && std::exchange(is_next, false))
-                one["action_label"] = text(step.action_label);
-            out.push_back(std::move(one));
+                step_json["action_label"] = text(step.action_label);
+            out.push_back(std::move(step_json));
         }
         return std::ranges::all_of(steps, &setup_step::is_done) ? nlohmann::json::array() : out;
     }
@@ -150,53 +154,54 @@ struct overview_presenter : shop_translator
                 {"path", std::move(path)}, {"action_label", text(action_label)}});
         };
         for (const auto& r : figures.requests)
-            add(text(say("Refund requested for order {number}"), {{"number", std::to_string(r.number)}}),
-                r.reason, path_of_order(r.order_id), say("View order"));
+            add(text(msg("Refund requested for order {number}"), {{"number", std::to_string(r.number)}}),
+                r.reason, path_of_order(r.order_id), msg("View order"));
         if (figures.shops.is_owner() && !figures.has_terms && !figures.needs_seller_terms)
-            add(text(say("Add seller details and terms")),
-                text(say("Buyers check your terms of sale and refund policy before they pay.")),
-                figures.shops.shop_page_path("/terms"), say("Add details"));
+            add(text(msg("Add seller details and terms")),
+                text(msg("Buyers check your terms of sale and refund policy before they pay.")),
+                figures.shops.shop_page_path("/terms"), msg("Add details"));
         for (const auto& transfer : figures.pending_transfers)
-            add(text(say("Have you received {total} for order {number}?"),
+            add(text(msg("Have you received {total} for order {number}?"),
                     {{"total", money_text(transfer.payment.amount)},
                         {"number", std::to_string(transfer.order_number)}}),
                 transfer.email + " · " + transfer.title, path_of_order(transfer.payment.order_id),
-                say("Check"));
+                msg("Check"));
         for (const auto& stuck_refund : figures.stuck)
-            add(text(say("{total} for order {number} must be refunded manually"),
+            add(text(msg("{total} for order {number} must be refunded manually"),
                     {{"total", money_text(stuck_refund.refund.amount)},
                         {"number", std::to_string(stuck_refund.order_number)}}),
-                stuck_refund.email, path_of_order(stuck_refund.order_id), say("Issue refund"));
-        for (const auto& twice : figures.duplicates)
-            add(text(say("Duplicate purchase: orders {first} and {number}"),
-                    {{"first", std::to_string(twice.first_number)},
-                        {"number", std::to_string(twice.number)}}),
-                twice.email + " · " + twice.title, path_of_order(twice.order_id), say("Issue refund"));
+                stuck_refund.email, path_of_order(stuck_refund.order_id), msg("Issue refund"));
+        for (const auto& duplicate : figures.duplicates)
+            add(text(msg("Duplicate purchase: orders {first} and {number}"),
+                    {{"first", std::to_string(duplicate.first_number)},
+                        {"number", std::to_string(duplicate.number)}}),
+                duplicate.email + " · " + duplicate.title, path_of_order(duplicate.order_id),
+                msg("Issue refund"));
         for (const auto& account : figures.accounts)
             if (figures.shops.is_owner() && account.is_enabled &&
                 (!account.last_error.empty() || account.mode.is_test))
                 add(text(account.last_error.empty()
-                             ? say("{provider} is using test keys, so it is not available to buyers")
-                             : say("{provider} rejected your API keys"),
+                             ? msg("{provider} is using test keys, so it is not available to buyers")
+                             : msg("{provider} rejected your API keys"),
                         {{"provider", provider_label(account.provider)}}),
                     "",
                     std::string(sales_path) + "/payment-methods/" + account.provider +
                         "?seller=" + base::to_string(figures.shops.current().seller_id),
-                    say("Update keys"));
+                    msg("Update keys"));
         if (!figures.discrepancies.empty())
-            add(plural(say("{n} payment does not match the provider records"),
-                    say("{n} payments do not match the provider records"),
+            add(plural(msg("{n} payment does not match the provider records"),
+                    msg("{n} payments do not match the provider records"),
                     static_cast<std::int64_t>(figures.discrepancies.size())),
-                "", figures.shops.shop_page_path("/payment-methods") + "#differences", say("Reconcile"));
+                "", figures.shops.shop_page_path("/payment-methods") + "#differences", msg("Reconcile"));
         for (const auto& imbalance : figures.imbalances) {
-            add(text(say("Order {number} does not match the ledger"),
+            add(text(msg("Order {number} does not match the ledger"),
                     {{"number", std::to_string(imbalance.order_number)}}),
-                text(say("Ask the site administrator to fix this.")),
+                text(msg("Ask the site administrator to fix this.")),
                 std::string(sales_path) +
                     "/ledger?seller=" + base::to_string(figures.shops.current().seller_id) +
                     "&order=" + base::to_string(imbalance.order_id),
-                say("View"));
-            out.back()["detail"] = imbalance.what;
+                msg("View"));
+            out.back()["detail"] = imbalance.description;
         }
         return out;
     }
@@ -207,16 +212,16 @@ struct overview_presenter : shop_translator
 
 } // namespace
 
-async::task<http::response> render_overview(const context& ctx, const visitor& who,
-    std::optional<std::string> asked, std::string in, int days, site::form_error error)
+async::task<http::response> render_overview(const context& ctx, const visitor& viewer,
+    std::optional<std::string> seller_param, std::string currency_code, int days, site::form_error error)
 {
-    const site::report_period period(days, base::now(), site::reader_of(who));
+    const site::report_period period(days, base::now(), site::reader_of(viewer));
     const auto figures = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return load_overview(tx, who, asked, in, period); });
+        [&](db::transaction& tx) { return load_overview(tx, viewer, seller_param, currency_code, period); });
     if (figures.shops.empty())
-        co_return co_await render_shop_setup(ctx, who, std::nullopt, error, std::nullopt);
+        co_return co_await render_shop_setup(ctx, viewer, std::nullopt, error, std::nullopt);
 
-    const overview_presenter presenter(ctx.pages, who, figures);
+    const overview_presenter presenter(ctx.pages, viewer, figures);
     auto data = with_navigation_tabs(nlohmann::json::object(), presenter, figures.shops, "");
     add_form_error(data, error, {"name", "contact", "courses"});
     data["headline"] = presenter.earnings_or_setup_headline();
@@ -228,7 +233,7 @@ async::task<http::response> render_overview(const context& ctx, const visitor& w
         days != site::default_period_days)
         data["report"] = sales_report_json(presenter, figures.report, period);
     data["adds_up"] = figures.imbalances.empty();
-    data["may_export"] = has_shop_permission(who, figures.shops.current(), right::exports);
+    data["may_export"] = has_shop_permission(viewer, figures.shops.current(), right::exports);
     data["link"] = ctx.site_url + path_of_shop(figures.shops.current().seller_id);
     data["terms_form"] = figures.shops.shop_page_path("/terms");
     data["seller_name"] = figures.shops.current().name;
@@ -236,25 +241,25 @@ async::task<http::response> render_overview(const context& ctx, const visitor& w
     for (const auto& c : figures.courses_left)
         data["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title}});
     data["has_courses"] = !figures.courses_left.empty();
-    for (const auto* how : {"each", "daily", "none"})
-        data["notifies_" + std::string(how)] = figures.notification_frequency == how;
+    for (const auto* frequency : {"each", "daily", "none"})
+        data["notifies_" + std::string(frequency)] = figures.notification_frequency == frequency;
     data["period_start"] = site::format_iso_date(period.bounds.front(), presenter.seen_by);
     data["today"] = site::format_iso_date(base::now(), presenter.seen_by);
-    co_return render_sales_page(ctx, who, "sales", data);
+    co_return render_sales_page(ctx, viewer, "sales", data);
 }
 
 async::task<http::response> sales_overview_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
-    const auto asked = query.text("seller");
-    const auto in = query.text("currency").value_or("");
+    const auto seller_param = query.text("seller");
+    const auto currency_code = query.text("currency").value_or("");
     const auto days = site::read_period_days(query);
     query.reject_unread_fields();
-    const site::form_error nothing;
-    if (asked == "new") // for an author who works in others' shops, too
-        co_return co_await render_shop_setup(ctx, who, std::nullopt, nothing, std::nullopt);
-    co_return co_await render_overview(ctx, who, asked, in, days, nothing);
+    const site::form_error no_error;
+    if (seller_param == "new") // for an author who works in others' shops, too
+        co_return co_await render_shop_setup(ctx, viewer, std::nullopt, no_error, std::nullopt);
+    co_return co_await render_overview(ctx, viewer, seller_param, currency_code, days, no_error);
 }
 
 } // namespace coursegate::billing

@@ -10,7 +10,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 struct sales_report_presenter
 {
@@ -18,7 +18,7 @@ struct sales_report_presenter
     const sales_report& report;
     const site::report_period& period;
 
-    std::string amount(std::int64_t parts) const { return tr.money_text({parts, report.in}); }
+    std::string amount(std::int64_t parts) const { return tr.money_text({parts, report.shown_currency}); }
 
     std::string page_path(std::string_view page, currency currency) const
     {
@@ -28,7 +28,7 @@ struct sales_report_presenter
 
     std::string ledger_path(const std::string& account, base::time_point from) const
     {
-        return page_path("/ledger", report.in) + "&account=" + account +
+        return page_path("/ledger", report.shown_currency) + "&account=" + account +
                "&from=" + site::format_iso_date(from, tr.seen_by);
     }
 
@@ -47,19 +47,19 @@ struct sales_report_presenter
             out.push_back(site::metric_json(tr.text(title), value_of(report.current),
                 site::previous_period_note(tr, value_of(report.previous)), std::move(path)));
         };
-        add(say("Revenue"), [&](const sales_figures& f) { return amount(f.totals.revenue); }, revenue_path());
-        add(say("Paid orders"), [&](const sales_figures& f) { return tr.number(f.totals.orders); });
-        add(say("Share of orders paid"),
+        add(msg("Revenue"), [&](const sales_figures& f) { return amount(f.totals.revenue); }, revenue_path());
+        add(msg("Paid orders"), [&](const sales_figures& f) { return tr.number(f.totals.orders); });
+        add(msg("Share of orders paid"),
             [&](const sales_figures& f) { return site::format_share(f.totals.orders, f.placed_orders()); });
-        add(say("Average order value"), [&](const sales_figures& f) {
+        add(msg("Average order value"), [&](const sales_figures& f) {
             return f.totals.orders > 0 ? amount(f.totals.revenue / f.totals.orders) : "—";
         });
         if (report.current.totals.free_registrations + report.previous.totals.free_registrations > 0)
-            add(say("Free registrations"),
+            add(msg("Free registrations"),
                 [&](const sales_figures& f) { return tr.number(f.totals.free_registrations); });
         if (report.spent_on_gifts > 0)
-            out.push_back(site::metric_json(tr.text(say("Gifts sent by the bot")),
-                amount(report.spent_on_gifts), tr.text(say("Not deducted from revenue"))));
+            out.push_back(site::metric_json(tr.text(msg("Gifts sent by the bot")),
+                amount(report.spent_on_gifts), tr.text(msg("Not deducted from revenue"))));
         return out;
     }
 
@@ -67,36 +67,36 @@ struct sales_report_presenter
     {
         const auto &now = report.current.revenue_by_bar, &before = report.previous.revenue_by_bar;
         auto chart = site::period_chart(
-            tr, period, "revenue", tr.text(say("Revenue")), site::money_scale(tr, report.in));
+            tr, period, "revenue", tr.text(msg("Revenue")), site::money_scale(tr, report.shown_currency));
         if (period.days > 1) // the ledger has no filter by hour
             for (std::size_t i = 0; i < chart.points.size(); ++i)
                 chart.points[i].path = revenue_path(period.bounds[i], period.bounds[i + 1]);
-        chart.series = {{tr.text(say("Revenue")), site::chart_style::bars, {now.begin(), now.end()}},
-            {tr.text(say("Previous period")), site::chart_style::comparison, {before.begin(), before.end()}}};
+        chart.series = {{tr.text(msg("Revenue")), site::chart_style::bars, {now.begin(), now.end()}},
+            {tr.text(msg("Previous period")), site::chart_style::comparison, {before.begin(), before.end()}}};
         return site::chart_json(chart);
     }
 
     nlohmann::json funnel_json() const
     {
         return site::funnel_json(
-            tr, {tr.text(say("Sales funnel")),
-                    {{tr.text(say("Viewed a product")), report.current.views, report.previous.views},
-                        {tr.text(say("Placed an order")), report.current.placed_orders(),
+            tr, {tr.text(msg("Sales funnel")),
+                    {{tr.text(msg("Viewed a product")), report.current.views, report.previous.views},
+                        {tr.text(msg("Placed an order")), report.current.placed_orders(),
                             report.previous.placed_orders()},
-                        {tr.text(say("Paid")), report.current.totals.orders, report.previous.totals.orders}},
-                    tr.text(say("This period")),
-                    report.previous.views > 0 ? tr.text(say("Previous period")) : ""});
+                        {tr.text(msg("Paid")), report.current.totals.orders, report.previous.totals.orders}},
+                    tr.text(msg("This period")),
+                    report.previous.views > 0 ? tr.text(msg("Previous period")) : ""});
     }
 
     nlohmann::json totals_json(const sales_totals& totals, nlohmann::json out) const
     {
         std::string counts;
         if (totals.orders > 0 || totals.free_registrations == 0)
-            counts = tr.plural(say("{n} paid order"), say("{n} paid orders"), totals.orders);
+            counts = tr.plural(msg("{n} paid order"), msg("{n} paid orders"), totals.orders);
         if (totals.free_registrations > 0)
             counts +=
-                (counts.empty() ? "" : " · ") + tr.plural(say("{n} free registration"),
-                                                    say("{n} free registrations"), totals.free_registrations);
+                (counts.empty() ? "" : " · ") + tr.plural(msg("{n} free registration"),
+                                                    msg("{n} free registrations"), totals.free_registrations);
         out.update({{"counts", counts},
             {"total", totals.orders + totals.refunded_orders > 0 ? amount(totals.revenue) : ""}});
         return out;
@@ -105,15 +105,17 @@ struct sales_report_presenter
 
 } // namespace
 
-sales_report load_sales_report(db::transaction& tx, const base::uuid& seller_id, const std::string& in,
-    const site::report_period& period)
+sales_report load_sales_report(db::transaction& tx, const base::uuid& seller_id,
+    const std::string& currency_code, const site::report_period& period)
 {
     sales_report out{seller_id};
     out.currencies = list_seller_currencies(tx, seller_id);
-    out.in = parse_currency(in).value_or(out.currencies.empty() ? currency::rub : out.currencies.front());
-    out.current = load_sales_figures(tx, seller_id, out.in, period.bounds);
-    out.previous = load_sales_figures(tx, seller_id, out.in, period.previous_bounds);
-    if (const auto bot = out.in == currency::stars ? find_seller_bot(tx, seller_id) : std::nullopt)
+    out.shown_currency = parse_currency(currency_code)
+                             .value_or(out.currencies.empty() ? currency::rub : out.currencies.front());
+    out.current = load_sales_figures(tx, seller_id, out.shown_currency, period.bounds);
+    out.previous = load_sales_figures(tx, seller_id, out.shown_currency, period.previous_bounds);
+    if (const auto bot =
+            out.shown_currency == currency::stars ? find_seller_bot(tx, seller_id) : std::nullopt)
         out.spent_on_gifts = stars_spent_on_gifts(tx, *bot, period.bounds.front());
     return out;
 }
@@ -124,7 +126,8 @@ nlohmann::json sales_report_json(
     const sales_report_presenter presenter{tr, report, period};
     const auto& now = report.current;
     nlohmann::json out{{"metrics", presenter.metrics_json()}, {"several", report.currencies.size() > 1},
-        {"periods", site::period_options_json(tr, period.days, presenter.page_path("", report.in))},
+        {"periods",
+            site::period_options_json(tr, period.days, presenter.page_path("", report.shown_currency))},
         {"all_entries", presenter.ledger_path("", period.bounds.front())},
         {"has_orders", !now.products.empty()}, {"has_payments", !now.providers.empty()},
         {"unpaid", tr.number(now.unpaid_orders)}, {"refunded", tr.number(now.totals.refunded_orders)},
@@ -132,7 +135,7 @@ nlohmann::json sales_report_json(
     for (const auto currency : report.currencies)
         out["currencies"].push_back({{"name", currency == currency::stars ? tr.currency_name(currency)
                                                                           : std::string(to_string(currency))},
-            {"chosen", currency == report.in},
+            {"chosen", currency == report.shown_currency},
             {"path", presenter.page_path("", currency) + "&days=" + std::to_string(period.days)}});
     if (now.totals.revenue + report.previous.totals.revenue > 0)
         out["chart"] = presenter.revenue_chart_json();

@@ -13,16 +13,16 @@ namespace coursegate::billing {
 struct sales_report
 {
     base::uuid seller_id{};
-    currency in = currency::rub;
+    currency shown_currency = currency::rub;
     std::vector<currency> currencies{}; // to choose from
     sales_figures current{};
     sales_figures previous{};
-    std::int64_t spent_on_gifts = 0; // by the seller's bot; 0 unless `in` is Stars
+    std::int64_t spent_on_gifts = 0; // by the seller's bot; 0 unless `shown_currency` is Stars
 };
 
-// `in`: a currency's code; anything else selects the seller's most frequent one.
-sales_report load_sales_report(db::transaction& tx, const base::uuid& seller_id, const std::string& in,
-    const site::report_period& period);
+// `currency_code`: a currency's code; anything else selects the seller's most frequent one.
+sales_report load_sales_report(db::transaction& tx, const base::uuid& seller_id,
+    const std::string& currency_code, const site::report_period& period);
 
 // For templates/sales_report.part.html.
 nlohmann::json sales_report_json(

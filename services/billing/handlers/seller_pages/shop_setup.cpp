@@ -32,79 +32,85 @@ seller_input read_seller_form(site::form& form)
 
 } // namespace
 
-async::task<http::response> render_shop_setup(const context& ctx, const visitor& who,
-    std::optional<seller_input> entered, site::form_error error, std::optional<base::uuid> item)
+async::task<http::response> render_shop_setup(const context& ctx, const visitor& viewer,
+    std::optional<seller_input> form_values, site::form_error error, std::optional<base::uuid> item)
 {
-    const auto courses = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return list_sellable_courses(tx, site::rights_of(who, right::owner)); });
+    const auto courses = co_await ctx.db.read_once([&](db::transaction& tx) {
+        return list_sellable_courses(tx, site::rights_of(viewer, right::owner));
+    });
     const auto school = co_await ctx.db.read_once(find_school_name);
-    seller_input usual;
-    usual.name = school.value_or(who.first_name + (who.last_name.empty() ? "" : " " + who.last_name));
-    usual.contact = who.email;
-    const auto params = entered.value_or(usual);
+    seller_input defaults;
+    defaults.name =
+        school.value_or(viewer.first_name + (viewer.last_name.empty() ? "" : " " + viewer.last_name));
+    defaults.contact = viewer.email;
+    const auto params = form_values.value_or(defaults);
     nlohmann::json data{{"seller_name", params.name}, {"contact", params.contact}, {"none", courses.empty()},
         {"once", base::to_string(base::new_uuid())}};
     if (item)
         data["item"] = base::to_string(*item);
-    data["waits_for_owner"] = courses.empty() && !who.teams.empty();
+    data["waits_for_owner"] = courses.empty() && !viewer.teams.empty();
     add_form_error(data, error, {"name", "contact", "courses"});
     for (const auto& c : courses)
         data["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title},
-            {"ticked", !entered || std::ranges::find(params.courses, c.course_id) != params.courses.end()}});
-    co_return render_sales_page(ctx, who, "sales_shop_setup", data);
+            {"ticked",
+                !form_values || std::ranges::find(params.courses, c.course_id) != params.courses.end()}});
+    co_return render_sales_page(ctx, viewer, "sales_shop_setup", data);
 }
 
-async::task<http::response> handle_create_shop(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_create_shop(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, form);
+    const auto call = site::form_idempotency_key(viewer, request, form);
     const auto params = read_seller_form(form);
     const auto sent_item = form.text_if_sent("item");
     const auto item = sent_item ? std::optional(site::validate_uuid(*sent_item, "item")) : std::nullopt;
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const std::function<void(db::transaction&)> change = [&](db::transaction& tx) {
-        const auto made = add_seller(tx, by, site::rights_of(who), params);
-        if (!who.user_id.is_nil())
-            set_notification_frequency(tx, made.seller_id, who.user_id, "each");
+        const auto created = add_seller(tx, by, site::rights_of(viewer), params);
+        if (!viewer.user_id.is_nil())
+            set_notification_frequency(tx, created.seller_id, viewer.user_id, "each");
     };
-    const auto error = co_await site::catch_form_error(ctx.pages, who, apply_change_once(ctx, call, change));
+    const auto error =
+        co_await site::catch_form_error(ctx.pages, viewer, apply_change_once(ctx, call, change));
     if (!error.empty())
-        co_return co_await render_shop_setup(ctx, who, params, error, item);
+        co_return co_await render_shop_setup(ctx, viewer, params, error, item);
     co_return http::response::redirect(
         std::string(sales_path) + (item ? "/new-product?item=" + base::to_string(*item) : ""));
 }
 
 // Idempotent: a resent form saves the same values.
-async::task<http::response> handle_update_shop(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_update_shop(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
-    const auto asked = form.text("seller");
+    const auto seller_param = form.text("seller");
     const auto params = read_seller_form(form);
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     std::string path;
     const auto error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto shops = load_managed_shops(tx, who, asked);
-            update_seller(tx, by, site::rights_of(who), shops.current().seller_id, params);
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto shops = load_managed_shops(tx, viewer, seller_param);
+            update_seller(tx, by, site::rights_of(viewer), shops.current().seller_id, params);
             path = shops.shop_page_path("");
         }));
     if (!error.empty())
-        co_return co_await render_overview(ctx, who, asked, "", site::default_period_days, error);
+        co_return co_await render_overview(ctx, viewer, seller_param, "", site::default_period_days, error);
     co_return http::response::redirect(path);
 }
 
 async::task<http::response> save_order_notification_form(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
-    const auto asked = form.text("seller");
-    const auto how = form.text("notifications");
+    const auto seller_param = form.text("seller");
+    const auto frequency = form.text("notifications");
     form.reject_unread_fields();
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto shops = load_managed_shops(tx, who, asked);
-        set_notification_frequency(tx, shops.current().seller_id, who.user_id, how);
+        const auto shops = load_managed_shops(tx, viewer, seller_param);
+        set_notification_frequency(tx, shops.current().seller_id, viewer.user_id, frequency);
         return shops.shop_page_path("");
     });
     co_return http::response::redirect(path);

@@ -25,20 +25,20 @@ struct terms_fields
     std::array<refund_tier, 3> scale;
 };
 
-std::int64_t parse_refund_tier_value(const std::string& entered, std::int64_t max_value)
+std::int64_t parse_refund_tier_value(const std::string& text, std::int64_t max_value)
 {
     std::int64_t out = 0;
-    const auto* end = entered.data() + entered.size();
-    if (std::from_chars(entered.data(), end, out).ptr != end || out < 1 || out > max_value)
+    const auto* end = text.data() + text.size();
+    if (std::from_chars(text.data(), end, out).ptr != end || out < 1 || out > max_value)
         throw validation_error(
-            "scale", texts::say("Each row needs a number of days (1 to 365) and a percentage (1 to 100)."));
+            "scale", texts::msg("Each row needs a number of days (1 to 365) and a percentage (1 to 100)."));
     return out;
 }
 
-seller_terms parse_terms_fields(const terms_fields& entered)
+seller_terms parse_terms_fields(const terms_fields& form_values)
 {
-    auto out = entered.texts;
-    for (const auto& [days, percent] : entered.scale)
+    auto out = form_values.texts;
+    for (const auto& [days, percent] : form_values.scale)
         if (!days.empty() || !percent.empty()) {
             out.refund_tier_days.push_back(parse_refund_tier_value(days, 365));
             out.refund_tier_percents.push_back(parse_refund_tier_value(percent, 100));
@@ -46,27 +46,27 @@ seller_terms parse_terms_fields(const terms_fields& entered)
     return out;
 }
 
-async::task<http::response> render_terms_form(const context& ctx, const visitor& who,
-    std::optional<std::string> asked, std::optional<terms_fields> sent, site::form_error error)
+async::task<http::response> render_terms_form(const context& ctx, const visitor& viewer,
+    std::optional<std::string> seller_param, std::optional<terms_fields> submitted, site::form_error error)
 {
     std::optional<seller_terms> saved;
     const auto shops = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        auto out = load_managed_shops(tx, who, asked);
+        auto out = load_managed_shops(tx, viewer, seller_param);
         if (!out.empty())
             saved = find_seller_terms(tx, out.current().seller_id);
         return out;
     });
     if (shops.empty())
         co_return http::response::redirect(std::string(sales_path));
-    auto entered = sent.value_or(terms_fields{});
-    if (!sent && saved) {
-        entered.texts = *saved;
+    auto form_values = submitted.value_or(terms_fields{});
+    if (!submitted && saved) {
+        form_values.texts = *saved;
         for (std::size_t i = 0; i < saved->refund_tier_days.size(); ++i)
-            entered.scale.at(i) = {
+            form_values.scale.at(i) = {
                 std::to_string(saved->refund_tier_days[i]), std::to_string(saved->refund_tier_percents[i])};
     }
-    const shop_translator tr(ctx.pages, who);
-    const auto& entered_texts = entered.texts;
+    const shop_translator tr(ctx.pages, viewer);
+    const auto& entered_texts = form_values.texts;
     nlohmann::json data{{"legal_name", entered_texts.legal_name}, {"tax_number", entered_texts.tax_number},
         {"offer", entered_texts.offer}, {"refunds", entered_texts.refunds},
         {"privacy", entered_texts.privacy}, {"overview", shops.shop_page_path("")},
@@ -75,48 +75,48 @@ async::task<http::response> render_terms_form(const context& ctx, const visitor&
     for (const auto* kind : {"self_employed", "sole_proprietor", "company", "person"})
         data["kinds"].push_back({{"value", kind}, {"text", business_type_label(tr, kind)},
             {"chosen", entered_texts.kind == kind}});
-    for (std::size_t i = 0; i < entered.scale.size(); ++i)
-        data["steps"].push_back(
-            {{"line", i + 1}, {"days", entered.scale[i].days}, {"percent", entered.scale[i].percent}});
+    for (std::size_t i = 0; i < form_values.scale.size(); ++i)
+        data["steps"].push_back({{"line", i + 1}, {"days", form_values.scale[i].days},
+            {"percent", form_values.scale[i].percent}});
     add_form_error(data, error, {"kind", "legal_name", "tax_number", "offer", "scale", "refunds", "privacy"});
-    co_return render_sales_page(ctx, who, "sales_terms", data);
+    co_return render_sales_page(ctx, viewer, "sales_terms", data);
 }
 
 } // namespace
 
-async::task<http::response> terms_form_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> terms_form_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
-    const auto asked = query.text("seller");
+    const auto seller_param = query.text("seller");
     query.reject_unread_fields();
-    const site::form_error nothing;
-    co_return co_await render_terms_form(ctx, who, asked, std::nullopt, nothing);
+    const site::form_error no_error;
+    co_return co_await render_terms_form(ctx, viewer, seller_param, std::nullopt, no_error);
 }
 
 // A resent form saves the same terms again.
-async::task<http::response> save_terms_form(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> save_terms_form(const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request, site::form::signed_in_limits);
-    const auto asked = form.text("seller");
-    terms_fields entered;
-    entered.texts = {form.text_or("kind", ""), form.text("legal_name"), form.text("tax_number"),
+    const auto seller_param = form.text("seller");
+    terms_fields form_values;
+    form_values.texts = {form.text_or("kind", ""), form.text("legal_name"), form.text("tax_number"),
         form.text("offer"), form.text_or("refunds", ""), form.text("privacy")};
-    for (std::size_t i = 0; i < entered.scale.size(); ++i) {
+    for (std::size_t i = 0; i < form_values.scale.size(); ++i) {
         const auto line = std::to_string(i + 1);
-        entered.scale[i] = {
+        form_values.scale[i] = {
             form.text_or(("days-" + line).c_str(), ""), form.text_or(("percent-" + line).c_str(), "")};
     }
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     std::string path;
     const auto error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto shops = load_managed_shops(tx, who, asked);
-            save_seller_terms(tx, by, shops.current().seller_id, parse_terms_fields(entered));
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto shops = load_managed_shops(tx, viewer, seller_param);
+            save_seller_terms(tx, by, shops.current().seller_id, parse_terms_fields(form_values));
             path = shops.shop_page_path("");
         }));
     if (!error.empty())
-        co_return co_await render_terms_form(ctx, who, asked, entered, error);
+        co_return co_await render_terms_form(ctx, viewer, seller_param, form_values, error);
     co_return http::response::redirect(path);
 }
 

@@ -16,7 +16,7 @@ namespace {
 
 struct seller_waitlist
 {
-    product what;
+    billing::product product;
     std::optional<int> seats_left;
     int held = 0; // by unpaid orders and offers
     std::vector<waitlist_member> people;
@@ -24,17 +24,17 @@ struct seller_waitlist
 };
 
 async::task<seller_waitlist> load_seller_waitlist(
-    const context& ctx, const visitor& who, base::uuid product_id)
+    const context& ctx, const visitor& viewer, base::uuid product_id)
 {
     co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto found = find_product(tx, product_id);
         if (!found)
             throw site::not_found("Product not found.");
-        load_authorized_shop(tx, who, found->seller_id);
+        load_authorized_shop(tx, viewer, found->seller_id);
         seller_waitlist out{std::move(*found), available_seats(tx, product_id, {}),
             stock_level_of(tx, product_id).value_or(stock_level{}).held,
             list_waitlist_members(tx, product_id)};
-        out.links = {tx, who, out.people, &waitlist_member::user_id, site::right::sales};
+        out.links = {tx, viewer, out.people, &waitlist_member::user_id, site::right::sales};
         return out;
     });
 }
@@ -42,16 +42,17 @@ async::task<seller_waitlist> load_seller_waitlist(
 } // namespace
 
 async::task<http::response> seller_waitlist_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    const auto line = co_await load_seller_waitlist(ctx, who, id);
-    const shop_translator tr(ctx.pages, who);
-    nlohmann::json data{{"title", line.what.title}, {"path", path_of_product_editor(id)}, {"held", line.held},
-        {"has_limit", line.seats_left.has_value()}, {"free", line.seats_left.value_or(0)}};
+    const auto line = co_await load_seller_waitlist(ctx, viewer, id);
+    const shop_translator tr(ctx.pages, viewer);
+    nlohmann::json data{{"title", line.product.title}, {"path", path_of_product_editor(id)},
+        {"held", line.held}, {"has_limit", line.seats_left.has_value()},
+        {"free", line.seats_left.value_or(0)}};
     data["audience_actions"] = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return site::audience_actions(tx, who, "product_waitlist:" + base::to_string(id));
+        return site::audience_actions(tx, viewer, "product_waitlist:" + base::to_string(id));
     });
     for (const auto& person : line.people) {
         auto row = site::json_of(person);
@@ -65,15 +66,15 @@ async::task<http::response> seller_waitlist_page(
         data[person.order_id ? "has_offers" : "has_line"] = true;
         data[person.order_id ? "offers" : "line"].push_back(std::move(row));
     }
-    co_return render_sales_page(ctx, who, "sales_waitlist", data);
+    co_return render_sales_page(ctx, viewer, "sales_waitlist", data);
 }
 
 async::task<http::response> seller_waitlist_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "product_id");
     site::query_reader(request).reject_unread_fields();
-    const auto line = co_await load_seller_waitlist(ctx, who, id);
+    const auto line = co_await load_seller_waitlist(ctx, viewer, id);
     const nlohmann::json out{{"seats_left", site::json_of(line.seats_left)}, {"held", line.held},
         {"people", site::json_of(line.people)}};
     co_return http::response::json(200, out);

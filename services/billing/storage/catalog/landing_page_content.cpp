@@ -19,7 +19,7 @@ BOOST_DESCRIBE_STRUCT(first_video, (), (course_id, lesson_id, title))
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::int64_t max_image_bytes =
     30'000'000; // of a seller: 200 products with both images at their largest
@@ -115,16 +115,16 @@ void save_landing_texts(db::transaction& tx, const base::uuid& product_id, const
 {
     const auto trailer = validate_form_line(params.trailer, "trailer", 500);
     if (!trailer.empty() && !is_web_url(trailer))
-        throw validation_error("trailer", say("Enter the full video URL, starting with https://."));
+        throw validation_error("trailer", msg("Enter the full video URL, starting with https://."));
     const auto teacher = validate_form_line(params.teacher, "teacher", 100);
     const auto description = validate_markdown(params.teacher_bio, "teacher_bio", 1000);
     if (teacher.empty() && !description.empty())
-        throw validation_error("teacher", say("Enter the instructor name."));
+        throw validation_error("teacher", msg("Enter the instructor name."));
     const auto questions = validate_markdown(params.questions, "questions", 6000);
     const auto read = parse_faq(questions);
     if (!questions.empty() && (read.empty() || !questions.starts_with(read.front().question)))
         throw validation_error(
-            "questions", say("Start with a question: a line that ends with a question mark."));
+            "questions", msg("Start with a question: a line that ends with a question mark."));
     tx.exec(upsert_texts, product_id, trailer, teacher, description, questions);
 }
 
@@ -138,7 +138,7 @@ void save_product_image(
     const auto stored = db::get<std::int64_t>(tx.exec(sum_images, product_id, kind)[0], "bytes");
     if (stored + std::ssize(jpeg) > max_image_bytes)
         throw site::limit_reached(kind,
-            {std::string(say(
+            {std::string(msg(
                  "You can store up to {max} MB of images. Remove images from products you no longer sell.")),
                 {{"max", std::to_string(max_image_bytes / 1'000'000)}}});
     tx.exec(upsert_image, product_id, kind, db::bytea_param(std::string(jpeg)));

@@ -23,7 +23,7 @@ void create_guest_order(db::transaction& tx, const events::free_order_requested&
     if (!tx.exec(select_guest_order, event.order_id, event.user_id, event.product_id).empty())
         return;
     site::actor by;
-    by.who = "user/" + base::to_string(event.staff_id);
+    by.principal = "user/" + base::to_string(event.staff_id);
     order_input gift;
     gift.order_id = event.order_id;
     gift.product_id = event.product_id;
@@ -33,11 +33,11 @@ void create_guest_order(db::transaction& tx, const events::free_order_requested&
 
 void notify_guest_order_failed(db::transaction& tx, const events::free_order_requested& event)
 {
-    using texts::say;
+    using texts::msg;
     const auto product = find_product(tx, event.product_id);
     events::notification_requested notification(events::sender::school(), event.staff_id,
-        "order/" + base::to_string(event.order_id) + "/not-given", say("A guest did not get a ticket"),
-        say("“{title}” could not be given to your guest. Check that seats are left, and add the guest again."),
+        "order/" + base::to_string(event.order_id) + "/not-given", msg("A guest did not get a ticket"),
+        msg("“{title}” could not be given to your guest. Check that seats are left, and add the guest again."),
         {{"title", product ? product->title : base::to_string(event.product_id)}});
     outbox::add(tx, service, notification);
 }

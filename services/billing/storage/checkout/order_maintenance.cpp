@@ -15,7 +15,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement expire_due{"billing.expire_due", R"(
     update billing.orders set state = $3 where state = any ($2) and order_id = any (array(
@@ -91,15 +91,15 @@ events::envelope renewal_reminder_notification(
 {
     events::notification_requested notification(events::sender::course_if(order.is_complimentary, course_id),
         order.user_id, "order/" + base::to_string(order.order_id) + "/ends",
-        say("Your access to “{title}” expires soon"),
-        is_on_sale ? say("You have access until {ends}. If you renew now, you keep your remaining days.")
-                   : say("You have access until {ends}."),
+        msg("Your access to “{title}” expires soon"),
+        is_on_sale ? msg("You have access until {ends}. If you renew now, you keep your remaining days.")
+                   : msg("You have access until {ends}."),
         {{"title", order.title}});
     notification.topic = events::topics::expiry;
     notification.times = {{"ends", order.ends_at.value()}};
     notification.until = order.ends_at;
     if (is_on_sale)
-        notification.set_link("/shop/" + base::to_string(order.product_id), say("Renew"));
+        notification.set_link("/shop/" + base::to_string(order.product_id), msg("Renew"));
     return events::wrap(service, notification);
 }
 
@@ -127,12 +127,12 @@ int expire_orders(db::transaction& tx, int limit)
 int send_renewal_reminders(db::transaction& tx, int limit)
 {
     const auto rows = tx.exec(mark_reminded, limit);
-    std::vector<events::envelope> news;
+    std::vector<events::envelope> envelopes;
     for (const auto& row : rows)
         if (db::get<bool>(row, "matters"))
-            news.push_back(renewal_reminder_notification(read_order(row), db::get<bool>(row, "is_on_sale"),
-                db::get_optional<std::int64_t>(row, "first_course")));
-    outbox::add_envelopes(tx, news);
+            envelopes.push_back(renewal_reminder_notification(read_order(row),
+                db::get<bool>(row, "is_on_sale"), db::get_optional<std::int64_t>(row, "first_course")));
+    outbox::add_envelopes(tx, envelopes);
     return static_cast<int>(rows.size());
 }
 
@@ -169,10 +169,10 @@ void reassign_orders(db::transaction& tx, const base::uuid& from, const base::uu
     std::set<std::int64_t> courses;
     for (const auto& r : tx.exec(update_entitlements_owner, from, to))
         courses.insert(db::get<std::int64_t>(r, "course_id"));
-    std::vector<events::envelope> news;
+    std::vector<events::envelope> envelopes;
     for (const auto course_id : courses)
-        news.push_back(entitlement_changed_event(to, course_id, {}));
-    outbox::add_envelopes(tx, news);
+        envelopes.push_back(entitlement_changed_event(to, course_id, {}));
+    outbox::add_envelopes(tx, envelopes);
     lock_stocks_of(tx, moved);
 }
 

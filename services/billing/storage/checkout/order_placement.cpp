@@ -203,7 +203,7 @@ quote quote_custom_amount(db::transaction& tx, const order_input& input, const p
         std::ranges::count(options, input.payment_method) == 0)
         out.refusal = order_error::no_such_price;
     else if (!normalize_promo_code(input.code).empty())
-        out.refusal = order_error::code_not_for_this;
+        out.refusal = order_error::code_not_applicable;
     else if (input.quantity > 1)
         out.refusal = order_error::quantity_too_large;
     return out;
@@ -310,7 +310,7 @@ bool is_sold_out(db::transaction& tx, const order_input& input, const product_of
 // False: the id belongs to another order. An order that costs nothing is paid at once, unless it is an offer.
 bool create_order(db::transaction& tx, const order_input& input, const product_offer& offer,
     const quote& price, const std::optional<std::string>& granted_free_by = {},
-    const events::cause& because = {})
+    const events::cause& cause = {})
 {
     const auto inserted = tx.exec(insert_order, input.order_id, input.product_id, input.user_id, input.email,
         to_string(price.total.currency), price.full_price.parts, price.total.parts, price.code_id,
@@ -321,7 +321,7 @@ bool create_order(db::transaction& tx, const order_input& input, const product_o
     if (price.code_id)
         tx.exec_deferred(claim_code_use, *price.code_id);
     if (price.total.parts == 0 && !input.is_offer)
-        settle_order(tx, input.order_id, because);
+        settle_order(tx, input.order_id, cause);
     return true;
 }
 
@@ -343,10 +343,10 @@ placed_order place_order(db::transaction& tx, const order_input& input)
 {
     prefer_index_scans(tx);
     lock_buyer_and_orders(tx, input.user_id);
-    if (const auto known = find_order(tx, input.order_id)) {
-        if (known->user_id != input.user_id || known->product_id != input.product_id)
+    if (const auto existing = find_order(tx, input.order_id)) {
+        if (existing->user_id != input.user_id || existing->product_id != input.product_id)
             return {order_error::another_order};
-        return {std::nullopt, *known};
+        return {std::nullopt, *existing};
     }
 
     auto offer = load_product_offer(tx, input, /*with_version=*/true);
@@ -383,10 +383,10 @@ quote quote_order(db::transaction& tx, const order_input& params)
 
 order gift_product(db::transaction& tx, const site::actor& by, const order_input& params)
 {
-    const auto person = tx.exec(select_gift_recipient, params.user_id, params.email, by.who);
+    const auto person = tx.exec(select_gift_recipient, params.user_id, params.email, by.principal);
     if (person.empty())
         throw validation_error(
-            "email", texts::say("No account uses this email address yet. Ask the buyer to sign in first."));
+            "email", texts::msg("No account uses this email address yet. Ask the buyer to sign in first."));
     auto input = params;
     input.user_id = db::get<base::uuid>(person[0], "user_id");
     input.email = db::get<std::string>(person[0], "email");
@@ -395,10 +395,10 @@ order gift_product(db::transaction& tx, const site::actor& by, const order_input
     if (offer.is_empty || offer.allows_custom_amount)
         throw site::not_found("The product does not exist or has no content.", "product");
     if (offer.has_ended)
-        throw site::validation_error("product", texts::say("The access period of this product has ended."));
+        throw site::validation_error("product", texts::msg("The access period of this product has ended."));
     if (offer.is_owned) {
         site::request_error owned(site::error_kind::conflict, site::slug::duplicate,
-            std::string(texts::say("This user already owns the product.")), "email");
+            std::string(texts::msg("This user already owns the product.")), "email");
         owned.set_user_message({owned.message()});
         throw site::request_error(owned);
     }
@@ -408,7 +408,7 @@ order gift_product(db::transaction& tx, const site::actor& by, const order_input
     offer.seats = lock_available_seats(tx, input.product_id, input.user_id);
     if (lacks_seats(offer, input))
         throw validation_error(
-            "product", texts::say("No seats are left, and a gift also needs a seat. Add seats first."));
+            "product", texts::msg("No seats are left, and a gift also needs a seat. Add seats first."));
     create_order(tx, input, offer, {}, by.name(), site::cause_of(by));
     auto out = load_order_for_update(tx, input.order_id);
     site::write_audit(tx, service, by, "order.grant_free",

@@ -30,7 +30,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Like lock_buyer_orders(), for the buyer of an order.
 constexpr db::statement lock_orders_of_same_buyer{"billing.lock_orders_of_same_buyer", R"(
@@ -127,40 +127,40 @@ std::string format_amount_for_buyer(db::transaction& tx, const order& order, std
 }
 
 events::notification_requested order_notification(events::sender from, const order& order,
-    const std::string& what, std::string_view heading, std::string_view text,
+    const std::string& key_suffix, std::string_view heading, std::string_view text,
     std::map<std::string, std::string> values)
 {
     values.emplace("title", title_with_quantity(order.title, order.quantity));
     const auto id = base::to_string(order.order_id);
     events::notification_requested notification(
-        from, order.user_id, "order/" + id + "/" + what, heading, text, std::move(values));
+        from, order.user_id, "order/" + id + "/" + key_suffix, heading, text, std::move(values));
     notification.topic = events::topics::purchases;
-    notification.set_link("/purchases/" + id, say("View purchase"));
+    notification.set_link("/purchases/" + id, msg("View purchase"));
     return notification;
 }
 
 std::string_view purchase_notification_text(const order& order)
 {
-    if (order.is_free() && order.opens == unlock_mode::no_videos)
-        return order.ends_at ? say("You have free access until {ends}.")
-                             : say("Your order is free of charge.");
+    if (order.is_free() && order.unlock_mode == unlock_mode::no_videos)
+        return order.ends_at ? msg("You have free access until {ends}.")
+                             : msg("Your order is free of charge.");
     if (order.is_free())
-        return order.ends_at ? say("You have free access until {ends}. {how}")
-                             : say("Your order is free of charge. {how}");
-    if (order.opens == unlock_mode::no_videos || order.is_renewal())
+        return order.ends_at ? msg("You have free access until {ends}. {how}")
+                             : msg("Your order is free of charge. {how}");
+    if (order.unlock_mode == unlock_mode::no_videos || order.is_renewal())
         return order.is_complimentary
-                   ? (order.ends_at ? say("You received this as a gift. You have access until {ends}.")
-                                    : say("You received this as a gift."))
+                   ? (order.ends_at ? msg("You received this as a gift. You have access until {ends}.")
+                                    : msg("You received this as a gift."))
                    : (order.ends_at
-                             ? say("Payment successful. You have access until {ends}. Your receipt is on the purchase page.")
-                             : say("Payment successful. Your receipt is on the purchase page."));
+                             ? msg("Payment successful. You have access until {ends}. Your receipt is on the purchase page.")
+                             : msg("Payment successful. Your receipt is on the purchase page."));
     if (order.is_complimentary)
-        return order.ends_at ? say("You received this as a gift. You have access until {ends}. {how}")
-                             : say("You received this as a gift. {how}");
+        return order.ends_at ? msg("You received this as a gift. You have access until {ends}. {how}")
+                             : msg("You received this as a gift. {how}");
     return order.ends_at
-               ? say("Payment successful. You have access until {ends}. {how} Your receipt is on the purchase "
+               ? msg("Payment successful. You have access until {ends}. {how} Your receipt is on the purchase "
                      "page.")
-               : say("Payment successful. {how} Your receipt is on the purchase page.");
+               : msg("Payment successful. {how} Your receipt is on the purchase page.");
 }
 
 // `renewing`: the subscription that this order has begun or renewed.
@@ -172,19 +172,19 @@ events::notification_requested purchase_notification(db::transaction& tx, const 
     const texts::localizer tr(all, buyer);
     auto notification =
         order_notification(events::sender::course_if(order.is_complimentary, course_id), order, "paid",
-            order.is_renewal() ? say("“{title}” is renewed") : say("You now have access to “{title}”"),
+            order.is_renewal() ? msg("“{title}” is renewed") : msg("You now have access to “{title}”"),
             purchase_notification_text(order), {});
     notification.order_id =
         order.order_id; // also of a renewal: after a long outage its buyer must join the channel again
-    if (order.opens != unlock_mode::no_videos && !order.is_renewal())
-        notification.values["how"] = unlock_mode_text(tr, order.opens);
+    if (order.unlock_mode != unlock_mode::no_videos && !order.is_renewal())
+        notification.values["how"] = unlock_mode_text(tr, order.unlock_mode);
     if (!order.is_complimentary)
-        notification.details = tr.text(say("Order {number}. Total: {total}"),
+        notification.details = tr.text(msg("Order {number}. Total: {total}"),
             {{"number", std::to_string(order.number)}, {"total", format_money(order.total, buyer.language)}});
     if (renewing)
         notification.details =
             notification.details.value_or("") + "\n\n" +
-            tr.text(say("Next payment: {amount} on {day}. You can cancel anytime in Purchases."),
+            tr.text(msg("Next payment: {amount} on {day}. You can cancel anytime in Purchases."),
                 {{"amount", format_money(renewing->amount, buyer.language)},
                     {"day", tr.format_day(renewing->renews_at)}});
     if (order.ends_at)
@@ -198,8 +198,8 @@ events::notification_requested custom_amount_notification(
     db::transaction& tx, const order& order, std::int64_t course_id)
 {
     auto notification = order_notification(events::sender::course_if(order.is_complimentary, course_id),
-        order, "paid", say("Thank you!"),
-        say("We received your payment of {amount} for “{title}”. Your receipt is on the purchase page."),
+        order, "paid", msg("Thank you!"),
+        msg("We received your payment of {amount} for “{title}”. Your receipt is on the purchase page."),
         {{"amount", format_amount_for_buyer(tx, order, order.total.parts)}});
     notification.course_id = course_id;
     return notification;
@@ -226,50 +226,49 @@ order_paid order_paid_event(const order& order, std::int64_t course_id)
 }
 
 // Marks the order paid: grants access, and expires the buyer's other orders for the same contents.
-void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
+void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const events::cause& cause)
 {
     const auto row = tx.exec(update_paid, order_id, transition_for(order_trigger::fully_paid).to)[0];
     const auto order = read_order(row);
     create_order_entitlements(tx, order_id);
-    const auto renewing =
-        order.has_renewal_consent ? record_paid_period(tx, order_id, because) : std::nullopt;
+    const auto renewing = order.has_renewal_consent ? record_paid_period(tx, order_id, cause) : std::nullopt;
     if (const auto [from, to] = transition_for(order_trigger::timed_out);
         db::get<bool>(row, "has_open_order"))
         release_promo_uses(tx, read_order_ids(tx.exec(expire_redundant_orders, order_id, from, to)));
     post_to_ledger(tx, {order_id, order.seller_id}, "", revenue_entries(order_id, order.total));
 
     const auto courses = db::get<std::vector<std::int64_t>>(row, "courses");
-    std::vector<events::envelope> news;
+    std::vector<events::envelope> envelopes;
     for (const auto course_id : courses)
-        news.push_back(entitlement_changed_event(order.user_id, course_id, because));
+        envelopes.push_back(entitlement_changed_event(order.user_id, course_id, cause));
     if (!db::get<bool>(row, "is_self_confirmed"))
-        news.push_back(events::wrap(service,
+        envelopes.push_back(events::wrap(service,
             db::get<bool>(row, "allows_custom_amount")
                 ? custom_amount_notification(tx, order, courses.at(0))
                 : purchase_notification(tx, order, courses.at(0), renewing),
-            because));
+            cause));
     if (!order.is_complimentary)
-        news.push_back(events::wrap(service, order_paid_event(order, courses.at(0)), because));
-    outbox::add_envelopes(tx, news);
+        envelopes.push_back(events::wrap(service, order_paid_event(order, courses.at(0)), cause));
+    outbox::add_envelopes(tx, envelopes);
     if (!order.is_complimentary) {
         if (db::get<bool>(row, "has_staff_to_notify"))
-            notify_staff_of_order(tx, order_id, because);
+            notify_staff_of_order(tx, order_id, cause);
         tx.after_commit([] { paid_orders.increment(); });
     }
 }
 
 void notify_partial_payment(
-    db::transaction& tx, const order& order, std::int64_t at_hand, const events::cause& because)
+    db::transaction& tx, const order& order, std::int64_t available, const events::cause& cause)
 {
-    const auto lacks = order.total.parts - at_hand;
+    const auto lacks = order.total.parts - available;
     auto notification = order_notification(events::sender::reply(), order, "lacks/" + std::to_string(lacks),
-        say("Partial payment received"),
-        say("{amount} is still due for “{title}”. Pay by {until}, or your partial payment will be "
+        msg("Partial payment received"),
+        msg("{amount} is still due for “{title}”. Pay by {until}, or your partial payment will be "
             "refunded."),
         {{"amount", format_amount_for_buyer(tx, order, lacks)}});
     notification.times = {{"until", order.expires_at}};
     notification.until = order.expires_at;
-    outbox::add(tx, service, notification, because);
+    outbox::add(tx, service, notification, cause);
 }
 
 void close_order(db::transaction& tx, const base::uuid& order_id, order_state state)
@@ -282,19 +281,19 @@ void close_order(db::transaction& tx, const base::uuid& order_id, order_state st
 } // namespace
 
 void refund_surplus_and_notify(
-    db::transaction& tx, const order& order, const settlement& decision, const events::cause& because)
+    db::transaction& tx, const order& order, const settlement& decision, const events::cause& cause)
 {
     const money amount{decision.refund_amount, order.total.currency};
-    refund_surplus(tx, order.order_id, amount, std::string(refund_reason_label(decision.why)));
+    refund_surplus(tx, order.order_id, amount, std::string(refund_reason_label(decision.refund_reason)));
     // The notification gets a fresh key, because two surpluses of the same amount need two notifications.
     outbox::add(tx, service,
         order_notification(events::sender::reply(), order, "back/" + base::to_string(base::new_uuid()),
-            say("Your refund of {amount} is on its way"), refund_explanation(decision.why),
+            msg("Your refund of {amount} is on its way"), refund_explanation(decision.refund_reason),
             {{"amount", format_amount_for_buyer(tx, order, decision.refund_amount)}}),
-        because);
+        cause);
 }
 
-void settle_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
+void settle_order(db::transaction& tx, const base::uuid& order_id, const events::cause& cause)
 {
     tx.exec_deferred(lock_orders_of_same_buyer, order_id);
     const auto row = tx.exec(select_settlement_input, order_id).at(0);
@@ -314,19 +313,19 @@ void settle_order(db::transaction& tx, const base::uuid& order_id, const events:
     const auto outcome = decide_settlement(status);
     const bool is_waiting = order.state == order_state::open;
     if (outcome.pays_order)
-        mark_order_paid(tx, order_id, because);
-    else if (is_waiting && status.at_hand >= status.total) // a renewal may become due again
+        mark_order_paid(tx, order_id, cause);
+    else if (is_waiting && status.available >= status.total) // a renewal may become due again
         close_order(tx, order_id,
             next_state(order.state,
                 order.is_renewal() && !status.is_owned ? order_trigger::timed_out : order_trigger::cancelled)
                 .value());
-    else if (is_waiting && status.at_hand > 0)
-        notify_partial_payment(tx, order, status.at_hand, because);
+    else if (is_waiting && status.available > 0)
+        notify_partial_payment(tx, order, status.available, cause);
     if (outcome.refund_amount > 0)
-        refund_surplus_and_notify(tx, order, outcome, because);
+        refund_surplus_and_notify(tx, order, outcome, cause);
 }
 
-void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
+void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const events::cause& cause)
 {
     const auto order = load_order_for_update(tx, order_id);
     const auto next = next_state(order.state, order_trigger::reversed);
@@ -335,12 +334,12 @@ void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const 
     std::set<std::int64_t> courses;
     for (const auto& r : tx.exec(delete_entitlements, order_id))
         courses.insert(db::get<std::int64_t>(r, "course_id"));
-    std::vector<events::envelope> news;
+    std::vector<events::envelope> envelopes;
     for (const auto course_id : courses)
-        news.push_back(entitlement_changed_event(order.user_id, course_id, because));
+        envelopes.push_back(entitlement_changed_event(order.user_id, course_id, cause));
     close_order(tx, order_id, *next);
-    outbox::add_envelopes(tx, news);
-    cancel_subscription_of(tx, order, cancel_reason::refund, because);
+    outbox::add_envelopes(tx, envelopes);
+    cancel_subscription_of(tx, order, cancel_reason::refund, cause);
 }
 
 void cancel_order(db::transaction& tx, const site::actor& by, const base::uuid& order_id)
@@ -360,8 +359,8 @@ void cancel_order(db::transaction& tx, const site::actor& by, const base::uuid& 
     // The buyer has the bank details, and nothing else would stop the transfer.
     if (!tx.exec(select_awaited_transfer, order_id).empty())
         outbox::add(tx, service,
-            order_notification(events::sender::reply(), order, "cancelled", say("The order was cancelled"),
-                say("Do not send the transfer for “{title}”. If you already have, the seller will refund it."),
+            order_notification(events::sender::reply(), order, "cancelled", msg("The order was cancelled"),
+                msg("Do not send the transfer for “{title}”. If you already have, the seller will refund it."),
                 {}),
             site::cause_of(by));
     settle_order(tx, order_id, site::cause_of(by));
@@ -376,7 +375,7 @@ void cancel_waitlist_offer(db::transaction& tx, const base::uuid& order_id)
     settle_order(tx, order_id);
 }
 
-void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, const events::cause& because)
+void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, const events::cause& cause)
 {
     const auto row = tx.exec(select_refund_succeeded, refund_id)[0];
     const auto order = read_order(row);
@@ -384,12 +383,12 @@ void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, c
     const bool is_mistake = db::get<std::string>(row, "detail") == never_arrived;
     outbox::add(tx, service,
         order_notification(events::sender::reply(), order, "refund/" + base::to_string(refund_id),
-            is_mistake ? say("A correction to your order for “{title}”") : say("{amount} refunded"),
+            is_mistake ? msg("A correction to your order for “{title}”") : msg("{amount} refunded"),
             is_mistake
-                ? say("The seller recorded {amount} by mistake. This money did not arrive, so it is not refunded.")
-                : say("Your refund for “{title}” may take a few days to appear on your statement."),
+                ? msg("The seller recorded {amount} by mistake. This money did not arrive, so it is not refunded.")
+                : msg("Your refund for “{title}” may take a few days to appear on your statement."),
             {{"amount", format_amount_for_buyer(tx, order, amount.parts)}, {"title", order.title}}),
-        because);
+        cause);
     if (db::get<std::string>(row, "decided_by") == service)
         return;
     refund_succeeded event;
@@ -402,7 +401,7 @@ void notify_refund_completed(db::transaction& tx, const base::uuid& refund_id, c
     event.course_id = db::get<std::int64_t>(row, "course_id");
     event.amount = to_decimal_string(amount);
     event.currency = to_string(order.total.currency);
-    outbox::add(tx, service, event, because);
+    outbox::add(tx, service, event, cause);
 }
 
 } // namespace coursegate::billing

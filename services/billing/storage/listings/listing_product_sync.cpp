@@ -104,7 +104,7 @@ void sync_listings(db::transaction& tx, std::int64_t course_id)
 
 bool revoke_ineligible_order(db::transaction& tx)
 {
-    using texts::say;
+    using texts::msg;
     const auto found = tx.exec(select_former_guest);
     if (found.empty())
         return false;
@@ -114,11 +114,11 @@ bool revoke_ineligible_order(db::transaction& tx)
     const auto from = events::sender::course_update(
         db::get<std::int64_t>(row, "course_id"), db::get<bool>(row, "has_asked"));
     events::notification_requested notification(from, db::get<base::uuid>(row, "user_id"),
-        "order/" + base::to_string(order_id) + "/lapsed", say("Your free seat at “{title}” was released"),
-        say("It was included in a season pass or course that no longer covers the event date. Your "
+        "order/" + base::to_string(order_id) + "/lapsed", msg("Your free seat at “{title}” was released"),
+        msg("It was included in a season pass or course that no longer covers the event date. Your "
             "ticket is no longer valid."),
         {{"title", db::get<std::string>(row, "listing_title")}});
-    notification.set_link(db::get<std::string>(row, "listing_path"), say("View event"));
+    notification.set_link(db::get<std::string>(row, "listing_path"), msg("View event"));
     outbox::add(tx, service, notification);
     return true;
 }

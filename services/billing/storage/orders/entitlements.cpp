@@ -39,10 +39,10 @@ void sync_module_entitlements(db::transaction& tx, std::int64_t course_id)
     std::set<base::uuid> buyers;
     for (const auto& r : tx.exec(insert_new_lessons, course_id))
         buyers.insert(db::get<base::uuid>(r, "user_id"));
-    std::vector<events::envelope> news;
+    std::vector<events::envelope> envelopes;
     for (const auto& buyer : buyers)
-        news.push_back(entitlement_changed_event(buyer, course_id, {}));
-    outbox::add_envelopes(tx, news);
+        envelopes.push_back(entitlement_changed_event(buyer, course_id, {}));
+    outbox::add_envelopes(tx, envelopes);
 }
 
 } // namespace coursegate::billing

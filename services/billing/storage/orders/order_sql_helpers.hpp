@@ -34,7 +34,7 @@ void release_promo_uses(db::transaction& tx, const std::vector<base::uuid>& orde
 
 // entitlement_changed
 events::envelope entitlement_changed_event(
-    const base::uuid& user_id, std::int64_t course_id, const events::cause& because);
+    const base::uuid& user_id, std::int64_t course_id, const events::cause& cause);
 
 // Formats an amount for a text whose language is not known yet: "1 500 ₽", "$12.50".
 std::string format_money_neutral(const money& amount);

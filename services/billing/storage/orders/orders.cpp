@@ -88,14 +88,14 @@ std::vector<order> read_orders(const pqxx::result& rows)
 
 order read_order(const pqxx::row& row)
 {
-    const auto in = parse_currency(db::get<std::string>(row, "currency")).value();
+    const auto order_currency = parse_currency(db::get<std::string>(row, "currency")).value();
     auto out = db::read<order>(row);
     out.has_renewal_consent = !row["renewal_consent"].is_null();
     out.is_complimentary = !row["granted_free_by"].is_null();
     out.code = db::get_optional<std::string>(row, "code").value_or("");
-    out.full_price = {db::get<std::int64_t>(row, "full_price"), in};
-    out.total = {db::get<std::int64_t>(row, "total"), in};
-    out.opens = db::get<unlock_mode>(row, "unlock_mode");
+    out.full_price = {db::get<std::int64_t>(row, "full_price"), order_currency};
+    out.total = {db::get<std::int64_t>(row, "total"), order_currency};
+    out.unlock_mode = db::get<unlock_mode>(row, "unlock_mode");
     out.state = db::get<order_state>(row, "state");
     return out;
 }
@@ -117,12 +117,12 @@ void release_promo_uses(db::transaction& tx, const std::vector<base::uuid>& orde
 }
 
 events::envelope entitlement_changed_event(
-    const base::uuid& user_id, std::int64_t course_id, const events::cause& because)
+    const base::uuid& user_id, std::int64_t course_id, const events::cause& cause)
 {
     events::entitlement_changed event;
     event.user_id = user_id;
     event.course_id = course_id;
-    return events::wrap(service, event, because);
+    return events::wrap(service, event, cause);
 }
 
 std::string format_money_neutral(const money& amount)
@@ -181,17 +181,17 @@ std::vector<order> list_buyer_orders(db::transaction& tx, const base::uuid& user
 
 std::vector<order> search_orders(db::transaction& tx, const order_search& search)
 {
-    const auto wanted = input::parse_search_query(search.text);
-    return read_orders(tx.exec(search_sold, search.seller_id, wanted.words, search.state, search.below,
-        search.limit, wanted.number, wanted.ids, wanted.codes, search.product_id));
+    const auto query = input::parse_search_query(search.text);
+    return read_orders(tx.exec(search_sold, search.seller_id, query.words, search.state, search.before_number,
+        search.limit, query.number, query.ids, query.codes, search.product_id));
 }
 
 money amount_due(db::transaction& tx, const order& order)
 {
     if (order.state != order_state::open)
         return {0, order.total.currency};
-    const auto at_hand = db::get<std::int64_t>(tx.exec(select_balance, order.order_id)[0], "at_hand");
-    return {order.total.parts - at_hand, order.total.currency};
+    const auto available = db::get<std::int64_t>(tx.exec(select_balance, order.order_id)[0], "at_hand");
+    return {order.total.parts - available, order.total.currency};
 }
 
 bool is_already_owned(db::transaction& tx, const base::uuid& order_id)

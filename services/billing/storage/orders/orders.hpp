@@ -45,14 +45,15 @@ struct order
     std::optional<base::time_point> paid_at{};
     std::optional<base::time_point> begins_at{};
     std::optional<base::time_point> ends_at{};
-    unlock_mode opens = unlock_mode::no_videos; // the product's mode when it was ordered
-    bool holds_seats = false;                   // seats are limited, so `expires_at` is never extended
-    int quantity = 1;                           // the prices are those of all items together
-    int returned = 0;                           // items that were refunded one by one
-    std::int64_t withheld_amount = 0; // the amount of their price that the seller kept, in minor units
-    std::string tracking_tag{};       // the ?from= tag; empty: none
-    bool is_test = false;             // paid with test money or, while unpaid, last sent to a test account
-    bool has_renewal_consent = false; // the buyer has agreed to automatic renewal
+    billing::unlock_mode unlock_mode =
+        billing::unlock_mode::no_videos; // the product's mode when it was ordered
+    bool holds_seats = false;            // seats are limited, so `expires_at` is never extended
+    int quantity = 1;                    // the prices are those of all items together
+    int returned = 0;                    // items that were refunded one by one
+    std::int64_t withheld_amount = 0;    // the amount of their price that the seller kept, in minor units
+    std::string tracking_tag{};          // the ?from= tag; empty: none
+    bool is_test = false;                // paid with test money or, while unpaid, last sent to a test account
+    bool has_renewal_consent = false;    // the buyer has agreed to automatic renewal
     std::optional<base::uuid> subscription_id{};
     bool has_separate_email = false; // receipts go to `email`, whatever the account's address
     std::string terms_version{};
@@ -76,7 +77,7 @@ struct order_search
     std::string text{}; // any identifier of the order, or part of an email address or title; empty: all
     std::optional<base::uuid> product_id{};
     std::optional<order_state> state{};
-    std::int64_t below = 0; // the last order number of the previous page; 0: start at the newest
+    std::int64_t before_number = 0; // the last order number of the previous page; 0: start at the newest
     int limit = 50;
 };
 std::vector<order> search_orders(db::transaction& tx, const order_search& search); // the newest first
@@ -157,19 +158,19 @@ quantity_limit quantity_limit_of(
 
 // Call after money was booked for this order. If the money is enough, marks the order paid and grants access.
 // domain/settlement_decision.hpp decides what happens to the rest, and the buyer is notified.
-void settle_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});
+void settle_order(db::transaction& tx, const base::uuid& order_id, const events::cause& cause = {});
 // Refunds money that was booked for the order and pays nothing.
 void refund_surplus_and_notify(
-    db::transaction& tx, const order& order, const settlement& decision, const events::cause& because);
+    db::transaction& tx, const order& order, const settlement& decision, const events::cause& cause);
 
 // Revokes access, after a full refund or a decision of staff. Access ends at once, however long the refund
 // takes.
-void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const events::cause& because = {});
+void revoke_order_access(db::transaction& tx, const base::uuid& order_id, const events::cause& cause = {});
 
 // The buyer has received a refund: notifies the buyer, and publishes refund_succeeded unless the refund was
 // automatic.
 void notify_refund_completed(
-    db::transaction& tx, const base::uuid& refund_id, const events::cause& because = {});
+    db::transaction& tx, const base::uuid& refund_id, const events::cause& cause = {});
 
 // Gives a product to a person without payment; `params` needs no currency, code or price. Throws `request_error`
 // naming "product" or "email".

@@ -31,26 +31,26 @@ constexpr db::statement insert_lookup{"billing.insert_lookup", R"(
 constexpr db::statement delete_lookups{"billing.delete_lookups",
     "delete from billing.gift_lookups where requested_at < now() - interval '1 day'"};
 
-constexpr db::statement select_lent{"billing.select_lent", R"(
+constexpr db::statement select_delegated_session{"billing.select_delegated_session", R"(
     select from accounts.v_delegated_sessions s join billing.product_contents c on c.course_id <> all (s.courses)
     where s.session_id = $1 and c.product_id = $2 limit 1)"};
 
 } // namespace
 
-bool allow_gift_recipient_lookup(db::transaction& tx, const site::actor& by, const site::visitor& who,
+bool allow_gift_recipient_lookup(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const base::uuid& product_id, const std::string& email)
 {
     const auto product = find_product(tx, product_id);
-    const auto may = site::rights_of(who, right::sales);
-    if (!product || may.sees_all)
+    const auto rights = site::rights_of(viewer, right::sales);
+    if (!product || rights.sees_all)
         return true;
-    load_managed_seller(tx, may, product->seller_id);
-    require_gift_permission(who, *product);
-    const auto with_students = site::rights_of(who, right::students).viewable_courses();
-    if (!tx.exec(select_seen, email, by.who, product->seller_id, with_students).empty())
+    load_managed_seller(tx, rights, product->seller_id);
+    require_gift_permission(viewer, *product);
+    const auto with_students = site::rights_of(viewer, right::students).viewable_courses();
+    if (!tx.exec(select_seen, email, by.principal, product->seller_id, with_students).empty())
         return true;
-    tx.exec(lock_giver, by.who);
-    if (tx.exec(insert_lookup, by.who, max_gift_lookups_per_day).affected_rows() == 0)
+    tx.exec(lock_giver, by.principal);
+    if (tx.exec(insert_lookup, by.principal, max_gift_lookups_per_day).affected_rows() == 0)
         return false;
     // The audit log outlives deleted accounts, so it has no email address.
     site::write_audit(tx, service, by, "order.look_up", seller_audit_target(tx, product->seller_id, "gifts"),
@@ -61,7 +61,7 @@ bool allow_gift_recipient_lookup(db::transaction& tx, const site::actor& by, con
 site::request_error gift_lookup_limit_error()
 {
     return validation_error("email",
-        texts::say("You can send up to {n} gifts per day to people who are not your students or buyers. Add "
+        texts::msg("You can send up to {n} gifts per day to people who are not your students or buyers. Add "
                    "this person as a student first, or try again tomorrow."),
         {{"n", std::to_string(max_gift_lookups_per_day)}});
 }
@@ -73,7 +73,7 @@ void purge_gift_lookups(db::transaction& tx)
 
 bool other_author_can_sign_in(db::transaction& tx, const base::uuid& session_id, const base::uuid& product_id)
 {
-    return !tx.exec(select_lent, session_id, product_id).empty();
+    return !tx.exec(select_delegated_session, session_id, product_id).empty();
 }
 
 } // namespace coursegate::billing

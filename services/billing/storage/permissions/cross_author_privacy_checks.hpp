@@ -18,7 +18,7 @@ inline constexpr int max_gift_lookups_per_day = 10;
 // that is not one of the giver's students or buyers is counted and audited, whether or not it has an account. False:
 // the giver has reached the 24-hour limit. A crash between the two transactions uses up one lookup. Throws
 // `request_error` as load_managed_seller does. A product that does not exist is left to the caller.
-bool allow_gift_recipient_lookup(db::transaction& tx, const site::actor& by, const site::visitor& who,
+bool allow_gift_recipient_lookup(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const base::uuid& product_id, const std::string& email);
 site::request_error gift_lookup_limit_error(); // names "email"
 

@@ -16,7 +16,7 @@ namespace coursegate::billing {
 namespace {
 
 using base::is_below_half_price;
-using texts::say;
+using texts::msg;
 
 constexpr db::statement lock_discounts{
     "billing.lock_discounts", "select from billing.sellers where seller_id = $1 for no key update"};
@@ -25,11 +25,11 @@ constexpr db::statement select_unsold_units{"billing.select_unsold_units", R"(
     select from billing.v_goods_terms where item_id = $1 and not is_once
       and not exists (select from billing.product_contents where item_id = $1))"};
 
-site::request_error missing_permission_error(right needed)
+site::request_error missing_permission_error(right required_right)
 {
-    const std::string name(slices::to_string(needed));
+    const std::string name(slices::to_string(required_right));
     return site::request_error(site::error_kind::forbidden, site::slug::forbidden,
-        needed == right::owner
+        required_right == right::owner
             ? "Only the shop owner can do this."
             : "This action requires the permission `" + name + "`, which the shop owner can grant.");
 }
@@ -64,42 +64,44 @@ bool is_free_code(const promo_code& code, const std::vector<product>& products)
     return site::is_free_discount(code.percent, code.amount_off, prices_under_code(code, products));
 }
 
-void authorize_giveaway(const site::visitor& who, const product& product, const std::string& field)
+void authorize_giveaway(const site::visitor& viewer, const product& product, const std::string& field)
 {
     for (const auto& c : product.contents)
-        site::require_free_access(who, c.course_id, field);
+        site::require_free_access(viewer, c.course_id, field);
 }
 
 void authorize_free_code(
-    db::transaction& tx, const site::visitor& who, const seller& shop, const promo_code& code)
+    db::transaction& tx, const site::visitor& viewer, const seller& shop, const promo_code& code)
 {
-    if (!code.is_enabled || has_shop_permission(who, shop, right::free_access))
+    if (!code.is_enabled || has_shop_permission(viewer, shop, right::free_access))
         return;
     if (code.percent == 100) // it also applies to later products
         for (const auto& course : shop.courses)
-            site::require_free_access(who, course.course_id, "percent");
+            site::require_free_access(viewer, course.course_id, "percent");
     tx.exec(lock_discounts, code.seller_id);
     for (const auto& product : list_seller_products(tx, code.seller_id))
         if (std::ranges::any_of(product.prices,
                 [&](const money& amount) { return makes_almost_free(code, product, amount); }))
-            authorize_giveaway(who, product, code.amount_off ? "amount_off.amount" : "percent");
+            authorize_giveaway(viewer, product, code.amount_off ? "amount_off.amount" : "percent");
 }
 
 // Staff may hand out units that no product sells, such as exam attempts. So a member could take the item out of its
 // last product, hand it out, and put it back.
-void authorize_removed_items(db::transaction& tx, const site::visitor& who, const product& before)
+void authorize_removed_items(db::transaction& tx, const site::visitor& viewer, const product& before)
 {
     for (const auto& c : before.contents)
         if (!c.item_id.is_nil() && !tx.exec(select_unsold_units, c.item_id).empty())
-            site::require_free_access(who, c.course_id, "contents");
+            site::require_free_access(viewer, c.course_id, "contents");
 }
 
 // Whether buyers may get more for the same money than before.
 bool expands_access(const product& now, const product& before)
 {
-    const auto was_in = [&](const content& entry) { return std::ranges::count(before.contents, entry) > 0; };
-    return !std::ranges::all_of(now.contents, was_in) ||
-           (requires_passed_lessons(before.opens) && !requires_passed_lessons(now.opens)) ||
+    const auto was_included = [&](const content& entry) {
+        return std::ranges::count(before.contents, entry) > 0;
+    };
+    return !std::ranges::all_of(now.contents, was_included) ||
+           (requires_passed_lessons(before.unlock_mode) && !requires_passed_lessons(now.unlock_mode)) ||
            std::tie(now.term, now.days, now.until) != std::tie(before.term, before.days, before.until);
 }
 
@@ -117,61 +119,63 @@ bool is_price_lowered(const money& price, const product& before)
 
 } // namespace
 
-bool has_shop_permission(const site::visitor& who, const seller& shop, right needed)
+bool has_shop_permission(const site::visitor& viewer, const seller& shop, right required_right)
 {
-    const auto sells = site::rights_of(who, right::sales);
-    const auto may = site::rights_of(who, needed);
+    const auto sales_rights = site::rights_of(viewer, right::sales);
+    const auto rights = site::rights_of(viewer, required_right);
     if (shop.courses.empty())
-        return may.changes_all;
+        return rights.changes_all;
     return std::ranges::all_of(shop.courses, [&](const sold_course& course) {
-        return sells.can_edit(course.course_id) && may.can_edit(course.course_id);
+        return sales_rights.can_edit(course.course_id) && rights.can_edit(course.course_id);
     });
 }
 
-void require_shop_permission(const site::visitor& who, const seller& shop, right needed)
+void require_shop_permission(const site::visitor& viewer, const seller& shop, right required_right)
 {
-    if (!has_shop_permission(who, shop, needed))
-        throw missing_permission_error(needed);
+    if (!has_shop_permission(viewer, shop, required_right))
+        throw missing_permission_error(required_right);
 }
 
-void require_route_permission(const site::visitor& who, const seller& shop)
+void require_route_permission(const site::visitor& viewer, const seller& shop)
 {
     require_shop_permission(
-        who, shop, who.route_needs == right::free_access ? right::sales : who.route_needs);
+        viewer, shop, viewer.route_needs == right::free_access ? right::sales : viewer.route_needs);
 }
 
-seller load_authorized_shop(db::transaction& tx, const site::visitor& who, const base::uuid& seller_id)
+seller load_authorized_shop(db::transaction& tx, const site::visitor& viewer, const base::uuid& seller_id)
 {
-    auto out = load_managed_seller(tx, site::rights_of(who, right::sales), seller_id);
-    require_route_permission(who, out);
+    auto out = load_managed_seller(tx, site::rights_of(viewer, right::sales), seller_id);
+    require_route_permission(viewer, out);
     return out;
 }
 
-bool can_grant_free_access(const site::visitor& who, const product& product)
+bool can_grant_free_access(const site::visitor& viewer, const product& product)
 {
-    const auto may = site::rights_of(who, right::free_access);
+    const auto rights = site::rights_of(viewer, right::free_access);
     return std::ranges::all_of(product.contents, [&](const content& entry) {
-        return may.can_edit(entry.course_id);
-    }) && may.can_edit_any();
+        return rights.can_edit(entry.course_id);
+    }) && rights.can_edit_any();
 }
 
-void require_gift_permission(const site::visitor& who, const product& product)
+void require_gift_permission(const site::visitor& viewer, const product& product)
 {
-    if (!can_grant_free_access(who, product))
+    if (!can_grant_free_access(viewer, product))
         throw missing_permission_error(right::free_access);
 }
 
-void require_gift_permission(const site::visitor& who, std::int64_t course_id)
+void require_gift_permission(const site::visitor& viewer, std::int64_t course_id)
 {
-    if (!site::rights_of(who, right::free_access).can_edit(course_id))
+    if (!site::rights_of(viewer, right::free_access).can_edit(course_id))
         throw missing_permission_error(right::free_access);
 }
 
-std::vector<promo_code> visible_promo_codes(db::transaction& tx, const site::visitor& who, const seller& shop)
+std::vector<promo_code> visible_promo_codes(
+    db::transaction& tx, const site::visitor& viewer, const seller& shop)
 {
     auto out = list_promo_codes(tx, shop.seller_id);
-    const bool may_discount = has_shop_permission(who, shop, right::large_codes);
-    if (site::rights_of(who).sees_all || (may_discount && has_shop_permission(who, shop, right::free_access)))
+    const bool may_discount = has_shop_permission(viewer, shop, right::large_codes);
+    if (site::rights_of(viewer).sees_all ||
+        (may_discount && has_shop_permission(viewer, shop, right::free_access)))
         return out;
     const auto products = list_seller_products(tx, shop.seller_id);
     std::erase_if(out, [&](const promo_code& code) {
@@ -180,20 +184,20 @@ std::vector<promo_code> visible_promo_codes(db::transaction& tx, const site::vis
     return out;
 }
 
-void hide_large_discount_code(const site::visitor& who, const seller& shop, order& order)
+void hide_large_discount_code(const site::visitor& viewer, const seller& shop, order& order)
 {
-    if (!is_below_half_price(order.total, order.full_price) || site::rights_of(who).sees_all)
+    if (!is_below_half_price(order.total, order.full_price) || site::rights_of(viewer).sees_all)
         return;
-    if (!has_shop_permission(who, shop, right::large_codes) ||
-        (site::is_nominal_price(order.total) && !has_shop_permission(who, shop, right::free_access)))
+    if (!has_shop_permission(viewer, shop, right::large_codes) ||
+        (site::is_nominal_price(order.total) && !has_shop_permission(viewer, shop, right::free_access)))
         order.code.clear();
 }
 
 void authorize_and_save_code(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const promo_code& code)
+    db::transaction& tx, const site::actor& by, const site::visitor& viewer, const promo_code& code)
 {
-    const auto shop = load_authorized_shop(tx, who, code.seller_id);
-    if (!has_shop_permission(who, shop, right::large_codes)) {
+    const auto shop = load_authorized_shop(tx, viewer, code.seller_id);
+    if (!has_shop_permission(viewer, shop, right::large_codes)) {
         tx.exec(lock_discounts, code.seller_id);
         const auto products = list_seller_products(tx, code.seller_id);
         const auto was_large = [&](const promo_code& old) {
@@ -202,54 +206,54 @@ void authorize_and_save_code(
         if (is_large_discount(code, products) ||
             std::ranges::any_of(list_promo_codes(tx, code.seller_id), was_large))
             throw validation_error(code.amount_off ? "amount_off.amount" : "percent",
-                say("You can offer discounts of up to 50%. The shop owner can raise this limit."));
+                msg("You can offer discounts of up to 50%. The shop owner can raise this limit."));
     }
     save_promo_code(tx, by, code); // validates the code first
-    authorize_free_code(tx, who, shop, code);
+    authorize_free_code(tx, viewer, shop, code);
 }
 
 void authorize_and_save_product(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const product& product)
+    db::transaction& tx, const site::actor& by, const site::visitor& viewer, const product& product)
 {
-    const auto shop = load_authorized_shop(tx, who, product.seller_id);
-    if (has_shop_permission(who, shop, right::owner))
+    const auto shop = load_authorized_shop(tx, viewer, product.seller_id);
+    if (has_shop_permission(viewer, shop, right::owner))
         return save_product(tx, by, product);
     tx.exec(lock_discounts, product.seller_id);
     const auto before = find_product(tx, product.product_id);
     save_product(tx, by, product);
     const auto now =
         find_product(tx, product.product_id).value(); // with contents and term as they are stored
-    const bool is_more = !before || expands_access(now, *before);
-    const bool is_back =
+    const bool grants_more = !before || expands_access(now, *before);
+    const bool is_back_on_sale =
         before && before->state != product_state::on_sale && now.state == product_state::on_sale;
     if (before)
-        authorize_removed_items(tx, who, *before);
-    const bool may_discount = has_shop_permission(who, shop, right::large_codes);
+        authorize_removed_items(tx, viewer, *before);
+    const bool may_discount = has_shop_permission(viewer, shop, right::large_codes);
     const auto codes = list_promo_codes(tx, product.seller_id);
     for (const auto& price : now.prices) {
-        const bool is_cheaper = is_more || is_price_lowered(price, *before);
-        if ((is_cheaper || is_back || increases_capacity(now, *before)) && site::is_nominal_price(price) &&
-            !can_grant_free_access(who, now))
+        const bool is_cheaper = grants_more || is_price_lowered(price, *before);
+        if ((is_cheaper || is_back_on_sale || increases_capacity(now, *before)) &&
+            site::is_nominal_price(price) && !can_grant_free_access(viewer, now))
             throw validation_error("prices",
-                say("This price makes the product free or nearly free. Ask the shop owner for permission."));
+                msg("This price makes the product free or nearly free. Ask the shop owner for permission."));
         // A percentage for all products takes the same share of any price, as its maker meant.
         const auto gives_away = [&](const promo_code& code) {
             return code.is_enabled && (!code.until || *code.until > base::now()) &&
                    discounts_over_half(code, now, price) &&
-                   (code.amount_off ? is_cheaper : code.product_id && is_more);
+                   (code.amount_off ? is_cheaper : code.product_id && grants_more);
         };
         if (!may_discount && std::ranges::any_of(codes, gives_away))
             throw validation_error("prices",
-                say("An existing promo code would reduce this price by more than 50%. Ask the shop owner for "
+                msg("An existing promo code would reduce this price by more than 50%. Ask the shop owner for "
                     "permission."));
         for (const auto& c : codes)
             if (gives_away(c) && makes_almost_free(c, now, price))
-                authorize_giveaway(who, now, "prices");
+                authorize_giveaway(viewer, now, "prices");
     }
 }
 
 void authorize_and_refund(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const refund_decision& decision)
+    db::transaction& tx, const site::actor& by, const site::visitor& viewer, const refund_decision& decision)
 {
     issue_refund(tx, by, decision);
     const auto order = load_order_for_update(tx, decision.order_id);
@@ -260,7 +264,7 @@ void authorize_and_refund(
         order.total.currency};
     const money item_price{order.full_price.parts / order.quantity, order.total.currency};
     if (site::is_nominal_price(kept_per_item) && is_below_half_price(kept_per_item, item_price))
-        authorize_giveaway(who, find_product(tx, order.product_id).value(), "amount");
+        authorize_giveaway(viewer, find_product(tx, order.product_id).value(), "amount");
 }
 
 } // namespace coursegate::billing

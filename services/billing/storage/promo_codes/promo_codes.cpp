@@ -18,7 +18,7 @@ namespace coursegate::billing {
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement select_codes_of_seller{"billing.select_codes_of_seller",
     "select * from billing.promo_codes where seller_id = $1 order by created_at desc, code_id desc"};
@@ -54,30 +54,30 @@ promo_code validate_promo_code(db::transaction& tx, promo_code code)
 {
     code.code = normalize_promo_code(code.code);
     // Letters of any language, but no ambiguous punctuation.
-    const auto fits = [](char x) {
+    const auto is_allowed = [](char x) {
         return x < 0 || (x >= 'A' && x <= 'Z') || (x >= '0' && x <= '9') || x == '-' || x == '_';
     };
     const auto length = site::utf8_length(code.code);
-    if (length < 3 || length > 32 || !std::ranges::all_of(code.code, fits))
-        throw validation_error("code", say("Use 3 to 32 letters, digits or hyphens, for example SPRING-20."));
+    if (length < 3 || length > 32 || !std::ranges::all_of(code.code, is_allowed))
+        throw validation_error("code", msg("Use 3 to 32 letters, digits or hyphens, for example SPRING-20."));
     if (code.amount_off ? code.amount_off->parts <= 0 : code.percent < 1 || code.percent > 100)
         throw validation_error(code.amount_off ? "amount_off.amount" : "percent",
-            code.amount_off ? say("Enter a discount amount greater than 0.")
-                            : say("Enter a discount percentage from 1 to 100."));
+            code.amount_off ? msg("Enter a discount amount greater than 0.")
+                            : msg("Enter a discount percentage from 1 to 100."));
     if (code.max_redemptions && (*code.max_redemptions < 1 || *code.max_redemptions < code.redemption_count))
         throw validation_error("max_redemptions",
-            say("The usage limit must be at least 1 and no lower than the current number of uses ({n})."),
+            msg("The usage limit must be at least 1 and no lower than the current number of uses ({n})."),
             {{"n", std::to_string(code.redemption_count)}});
     if (code.max_per_person < 1)
-        throw validation_error("max_per_person", say("The usage limit per buyer must be at least 1."));
+        throw validation_error("max_per_person", msg("The usage limit per buyer must be at least 1."));
     if (code.product_id) {
         const auto p = find_product(tx, *code.product_id);
         if (!p || p->seller_id != code.seller_id)
-            throw validation_error("product_id", say("Product not found."));
+            throw validation_error("product_id", msg("Product not found."));
     }
-    if (const auto same = find_promo_code(tx, code.seller_id, code.code);
-        same && same->code_id != code.code_id)
-        throw validation_error("code", say("This promo code already exists."));
+    if (const auto duplicate = find_promo_code(tx, code.seller_id, code.code);
+        duplicate && duplicate->code_id != code.code_id)
+        throw validation_error("code", msg("This promo code already exists."));
     return code;
 }
 
@@ -110,9 +110,9 @@ std::vector<promo_code> list_promo_codes(db::transaction& tx, const base::uuid& 
 }
 
 std::optional<promo_code> find_promo_code(
-    db::transaction& tx, const base::uuid& seller_id, std::string_view entered)
+    db::transaction& tx, const base::uuid& seller_id, std::string_view raw_code)
 {
-    const auto found = tx.exec(select_code_named, seller_id, normalize_promo_code(entered));
+    const auto found = tx.exec(select_code_named, seller_id, normalize_promo_code(raw_code));
     return found.empty() ? std::nullopt : std::optional(read_promo_code(found[0]));
 }
 
@@ -127,17 +127,17 @@ void save_promo_code(db::transaction& tx, const site::actor& by, const promo_cod
         throw site::not_found("Promo code not found.", "code_id");
     if (!before)
         check_promo_code_quota(tx, params.seller_id);
-    auto entered = params;
-    entered.redemption_count = before ? before->redemption_count : 0;
-    const auto code = validate_promo_code(tx, std::move(entered));
+    auto candidate = params;
+    candidate.redemption_count = before ? before->redemption_count : 0;
+    const auto code = validate_promo_code(tx, std::move(candidate));
     if (code.until && *code.until <= base::now() && !(before && before->until == code.until))
-        throw validation_error("until", say("The end date of a promo code cannot be in the past."));
+        throw validation_error("until", msg("The end date of a promo code cannot be in the past."));
     const auto amount = code.amount_off ? std::optional(code.amount_off->parts) : std::nullopt;
-    const auto in =
+    const auto currency_code =
         code.amount_off ? std::optional(std::string(to_string(code.amount_off->currency))) : std::nullopt;
     const auto percent = code.amount_off ? std::nullopt : std::optional(code.percent);
-    tx.exec(upsert_code, code.code_id, code.seller_id, code.code, percent, amount, in, code.product_id,
-        code.max_redemptions, code.max_per_person, code.until, code.is_enabled);
+    tx.exec(upsert_code, code.code_id, code.seller_id, code.code, percent, amount, currency_code,
+        code.product_id, code.max_redemptions, code.max_per_person, code.until, code.is_enabled);
     site::write_audit(tx, "billing", by, before ? "code.change" : "code.create",
         seller_audit_target(tx, code.seller_id, "code/" + code.code),
         before ? promo_code_audit_json(*before) : nlohmann::json(), promo_code_audit_json(code));

@@ -29,7 +29,7 @@ void create_requested_code(db::transaction& tx, const base::uuid& code_id)
     tx.exec(lock_code_request, code_id);
     for (const auto& row : tx.exec(select_code_requests, code_id)) {
         site::actor by;
-        by.who = db::get<std::string>(row, "requested_by");
+        by.principal = db::get<std::string>(row, "requested_by");
         save_promo_code(tx, by,
             {.code_id = code_id,
                 .seller_id = db::get<base::uuid>(row, "seller_id"),

@@ -165,17 +165,17 @@ std::optional<discrepancy_kind> detect_discrepancy(
 
 void credit_payment(db::transaction& tx, const due_payment& due, const payment_response& response)
 {
-    const auto& asked = due.request;
-    tx.exec_deferred(update_succeeded, asked.payment_id, response.provider_object_id);
-    const ledger_order of{asked.order_id, due.account.seller_id};
-    post_to_ledger(tx, of, due.account.provider, payment_entries(asked.payment_id, asked.amount));
+    const auto& request = due.request;
+    tx.exec_deferred(update_succeeded, request.payment_id, response.provider_object_id);
+    const ledger_order order_ref{request.order_id, due.account.seller_id};
+    post_to_ledger(tx, order_ref, due.account.provider, payment_entries(request.payment_id, request.amount));
     if (response.fee)
-        post_to_ledger(tx, of, due.account.provider, fee_entries(asked.payment_id, *response.fee));
-    track_missing_receipt(tx,
-        {asked.payment_id, asked.payment_id, response.provider_object_id, asked.amount, response.receipt});
-    if (asked.saves_method)
-        add_saved_method(tx, asked.payment_id, response.saved_method, response.saved_method_label);
-    settle_order(tx, asked.order_id);
+        post_to_ledger(tx, order_ref, due.account.provider, fee_entries(request.payment_id, *response.fee));
+    track_missing_receipt(tx, {request.payment_id, request.payment_id, response.provider_object_id,
+                                  request.amount, response.receipt});
+    if (request.saves_method)
+        add_saved_method(tx, request.payment_id, response.saved_method, response.saved_method_label);
+    settle_order(tx, request.order_id);
 }
 
 // Records the mode in which the provider has made the payment: the keys may have changed since the buyer chose
@@ -210,8 +210,8 @@ std::optional<due_payment> claim_payment(
 {
     prefer_index_scans(tx);
     const auto [from, to] = transition_for(payment_trigger::requesting);
-    const auto taken = tx.exec(lease_one_payment, payment_id, from, to);
-    return taken.empty() ? std::nullopt : std::optional(read_due_payment(taken[0], keys));
+    const auto leased = tx.exec(lease_one_payment, payment_id, from, to);
+    return leased.empty() ? std::nullopt : std::optional(read_due_payment(leased[0], keys));
 }
 
 void record_provider_response(db::transaction& tx, const due_payment& due, const payment_response& response)
@@ -224,28 +224,28 @@ void record_provider_response(db::transaction& tx, const due_payment& due, const
         tx.exec(schedule_mode_refresh, due.account.account_id);
         tx.wake_after_commit(std::string(payments_topic));
     }
-    const auto& asked = due.request;
-    const auto before = db::get<payment_state>(tx.exec(lock_payment, asked.payment_id).at(0), "state");
+    const auto& request = due.request;
+    const auto before = db::get<payment_state>(tx.exec(lock_payment, request.payment_id).at(0), "state");
     const auto now = response.transition ? next_state(before, *response.transition).value_or(before) : before;
     if (!response.is_known)
-        tx.exec_deferred(update_unknown_outcome, asked.payment_id, next_poll_time(due, response));
+        tx.exec_deferred(update_unknown_outcome, request.payment_id, next_poll_time(due, response));
     else if (before != payment_state::succeeded && !record_and_check_test_mode(tx, due, response))
-        tx.exec_deferred(update_from_response, asked.payment_id, nullptr, payment_state::failed,
+        tx.exec_deferred(update_from_response, request.payment_id, nullptr, payment_state::failed,
             response.provider_object_id, "", "", "test_mode");
     else if (now != payment_state::succeeded) {
         const bool is_over = now == payment_state::cancelled || now == payment_state::failed;
-        tx.exec_deferred(update_from_response, asked.payment_id,
+        tx.exec_deferred(update_from_response, request.payment_id,
             is_over ? std::nullopt : next_poll_time(due, response), now, response.provider_object_id,
             response.pay_url, response.payment_instructions, response.detail);
-        if (is_over && !asked.saved_method.empty())
-            wake_subscription_of(tx, asked.order_id);
+        if (is_over && !request.saved_method.empty())
+            wake_subscription_of(tx, request.order_id);
     }
     else if (before == payment_state::succeeded)
         return;
-    else if (const auto kind = detect_discrepancy(asked, response)) {
-        record_discrepancy(tx, {*kind, due.account.account_id, response.provider_object_id, asked.payment_id,
-                                   asked.order_id, asked.amount, response.amount});
-        tx.exec_deferred(update_unknown_outcome, asked.payment_id, nullptr);
+    else if (const auto kind = detect_discrepancy(request, response)) {
+        record_discrepancy(tx, {*kind, due.account.account_id, response.provider_object_id,
+                                   request.payment_id, request.order_id, request.amount, response.amount});
+        tx.exec_deferred(update_unknown_outcome, request.payment_id, nullptr);
     }
     else
         credit_payment(tx, due, response);
@@ -272,13 +272,13 @@ void schedule_payment_poll(db::transaction& tx, const base::uuid& account_id, co
 }
 
 void credit_untracked_payment(
-    db::transaction& tx, const untracked_payment& untracked, const events::cause& because)
+    db::transaction& tx, const untracked_payment& untracked, const events::cause& cause)
 {
     const auto id = base::new_uuid();
-    const auto made = tx.exec(insert_found, id, untracked.order_id, untracked.account_id,
+    const auto inserted = tx.exec(insert_found, id, untracked.order_id, untracked.account_id,
         to_string(untracked.amount.currency), untracked.amount.parts, untracked.provider_object_id,
         untracked.paid_at);
-    if (made.empty())
+    if (inserted.empty())
         return;
     const auto a = tx.exec(select_account, untracked.account_id)[0];
     post_to_ledger(tx, {untracked.order_id, db::get<base::uuid>(a, "seller_id")},
@@ -286,9 +286,9 @@ void credit_untracked_payment(
     add_saved_method(tx, id, untracked.saved_method);
     if (untracked.refund_reason)
         refund_surplus_and_notify(tx, load_order_for_update(tx, untracked.order_id),
-            {false, untracked.amount.parts, *untracked.refund_reason}, because);
+            {false, untracked.amount.parts, *untracked.refund_reason}, cause);
     else
-        settle_order(tx, untracked.order_id, because);
+        settle_order(tx, untracked.order_id, cause);
 }
 
 } // namespace coursegate::billing

@@ -27,7 +27,7 @@ constexpr db::statement claim_reconciliation{"billing.claim_reconciliation", R"(
       order by next_reconciliation_at limit 1 for update skip locked)
     returning *, coalesce(reconciled_until, created_at) - interval '3 days' as since)"};
 
-constexpr db::statement select_known{"billing.select_known", R"(
+constexpr db::statement select_known_payments{"billing.select_known_payments", R"(
     select payment_id, order_id, coalesce(provider_object_id, '') as provider_object_id, state, amount, currency from billing.payments
     where account_id = $1 and (provider_object_id = any ($2) or payment_id = any ($3)))"};
 
@@ -77,12 +77,12 @@ std::map<std::string, known_payment> load_known_payments(
             ids.push_back(*id);
     }
     std::map<std::string, known_payment> out;
-    for (const auto& row : tx.exec(select_known, account_id, objects, ids)) {
-        const known_payment one{db::get<base::uuid>(row, "payment_id"), db::get<base::uuid>(row, "order_id"),
-            db::get<std::string>(row, "provider_object_id"), db::get<payment_state>(row, "state"),
-            read_money(row, "amount", "currency")};
-        out.emplace(base::to_string(one.payment_id), one);
-        out.emplace(one.provider_object_id, one);
+    for (const auto& row : tx.exec(select_known_payments, account_id, objects, ids)) {
+        const known_payment payment{db::get<base::uuid>(row, "payment_id"),
+            db::get<base::uuid>(row, "order_id"), db::get<std::string>(row, "provider_object_id"),
+            db::get<payment_state>(row, "state"), read_money(row, "amount", "currency")};
+        out.emplace(base::to_string(payment.payment_id), payment);
+        out.emplace(payment.provider_object_id, payment);
     }
     return out;
 }
@@ -126,24 +126,25 @@ std::optional<due_reconciliation> claim_due_reconciliation(db::transaction& tx, 
 void reconcile_transaction_page(
     db::transaction& tx, const due_reconciliation& due, const transaction_page& page)
 {
-    const auto known = load_known_payments(tx, due.account.account_id, page.payments);
+    const auto known_payments = load_known_payments(tx, due.account.account_id, page.payments);
     for (const auto& reported : page.payments) {
         const auto id = payment_id_from_reference(reported.reference);
-        auto ours = known.find(reported.provider_object_id);
-        if (ours == known.end() && id)
-            ours = known.find(base::to_string(*id));
+        auto local = known_payments.find(reported.provider_object_id);
+        if (local == known_payments.end() && id)
+            local = known_payments.find(base::to_string(*id));
         // The same reference with another id: the order was paid twice.
-        const bool is_another = ours != known.end() && !ours->second.provider_object_id.empty() &&
-                                ours->second.provider_object_id != reported.provider_object_id &&
-                                ours->second.provider_object_id != reported.unpaid_id;
-        if (ours == known.end() || is_another)
+        const bool is_other_payment = local != known_payments.end() &&
+                                      !local->second.provider_object_id.empty() &&
+                                      local->second.provider_object_id != reported.provider_object_id &&
+                                      local->second.provider_object_id != reported.unpaid_id;
+        if (local == known_payments.end() || is_other_payment)
             handle_unknown_payment(tx, due.account, reported);
-        else if (ours->second.state != payment_state::succeeded)
-            schedule_payment_poll(tx, ours->second.payment_id);
-        else if (ours->second.amount != reported.amount)
+        else if (local->second.state != payment_state::succeeded)
+            schedule_payment_poll(tx, local->second.payment_id);
+        else if (local->second.amount != reported.amount)
             record_discrepancy(tx,
                 {discrepancy_kind::amount_mismatch, due.account.account_id, reported.provider_object_id,
-                    ours->second.payment_id, ours->second.order_id, ours->second.amount, reported.amount});
+                    local->second.payment_id, local->second.order_id, local->second.amount, reported.amount});
     }
     for (const auto& f : page.refunds)
         if (!record_external_refund(tx, due.account.account_id, f))

@@ -58,16 +58,17 @@ const db::due_condition final_receipt_is_due{std::chrono::seconds(2), R"(
 
 std::vector<due_receipt> claim_due_receipts(db::transaction& tx, const base::keyring& keys, int limit)
 {
-    if (const auto ripe = db::column<base::uuid>(tx.exec(lock_due_prepayments), "payment_id"); !ripe.empty())
-        tx.exec(set_final_receipt_amounts, ripe);
+    if (const auto due_ids = db::column<base::uuid>(tx.exec(lock_due_prepayments), "payment_id");
+        !due_ids.empty())
+        tx.exec(set_final_receipt_amounts, due_ids);
     std::vector<due_receipt> out;
     for (const auto& row : tx.exec(lease_final_receipts, limit)) {
-        auto& one = out.emplace_back();
-        one.account = read_provider_account(row, keys);
-        one.poll_count = db::get<int>(row, "poll_count");
-        auto& payment = one.payment;
+        auto& receipt = out.emplace_back();
+        receipt.account = read_provider_account(row, keys);
+        receipt.poll_count = db::get<int>(row, "poll_count");
+        auto& payment = receipt.payment;
         payment.payment_id = db::get<base::uuid>(row, "payment_id");
-        payment.is_retry = one.poll_count > 1;
+        payment.is_retry = receipt.poll_count > 1;
         payment.provider_object_id = db::get<std::string>(row, "provider_object_id");
         payment.amount = read_money(row, "amount", "currency").value();
         payment.quantity = db::get<int>(row, "unit_count");

@@ -61,10 +61,11 @@ discrepancy read_discrepancy(const pqxx::row& row)
     auto out = db::read<discrepancy>(row);
     out.kind = db::get<discrepancy_kind>(row, "kind");
     out.order_number = db::get_optional<std::int64_t>(row, "number");
-    out.ours = read_money(row, "our_amount", "our_currency");
-    out.theirs = read_money(row, "provider_amount", "provider_currency");
-    out.resolutions = resolutions_for(out.kind,
-        out.theirs && out.theirs->parts > 0 && (!out.ours || out.ours->currency == out.theirs->currency));
+    out.our_amount = read_money(row, "our_amount", "our_currency");
+    out.provider_amount = read_money(row, "provider_amount", "provider_currency");
+    out.resolutions = resolutions_for(
+        out.kind, out.provider_amount && out.provider_amount->parts > 0 &&
+                      (!out.our_amount || out.our_amount->currency == out.provider_amount->currency));
     if (out.kind == discrepancy_kind::unknown && !out.order_id)
         out.resolutions = {resolution::refund, resolution::fine};
     return out;
@@ -74,15 +75,15 @@ discrepancy read_discrepancy(const pqxx::row& row)
 void credit_provider_amount(db::transaction& tx, const pqxx::row& row, const discrepancy& mismatch)
 {
     const auto payment_id = db::get<base::uuid>(row, "payment_id");
-    const auto& theirs = mismatch.theirs.value();
+    const auto& provider_amount = mismatch.provider_amount.value();
     const auto [from, to] = transition_for(payment_trigger::succeeded);
-    const auto changed = tx.exec(update_corrected, payment_id, theirs.parts, to_string(theirs.currency),
-        mismatch.provider_object_id, from, to);
+    const auto changed = tx.exec(update_corrected, payment_id, provider_amount.parts,
+        to_string(provider_amount.currency), mismatch.provider_object_id, from, to);
     if (changed.empty())
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "This payment has already been credited. To return it, refund the order.", "remedy");
     post_to_ledger(tx, {mismatch.order_id.value(), db::get<base::uuid>(row, "seller_id")}, mismatch.provider,
-        payment_entries(payment_id, theirs));
+        payment_entries(payment_id, provider_amount));
 }
 
 // Counts a refund that an earlier version left for staff to decide.
@@ -90,16 +91,16 @@ void accept_external_refund(
     db::transaction& tx, const site::actor& by, const pqxx::row& row, const discrepancy& mismatch)
 {
     const auto account_id = db::get<base::uuid>(row, "account_id");
-    const provider_refund reported{
-        mismatch.provider_object_id, db::get<std::string>(row, "payment_object_id"), mismatch.theirs};
+    const provider_refund reported{mismatch.provider_object_id,
+        db::get<std::string>(row, "payment_object_id"), mismatch.provider_amount};
     if (!record_external_refund(tx, account_id, reported, site::cause_of(by)))
         schedule_reversals_poll(tx, account_id, reported.payment_object_id);
 }
 
 void apply_resolution(db::transaction& tx, const site::actor& by, const pqxx::row& row,
-    const discrepancy& mismatch, resolution how)
+    const discrepancy& mismatch, resolution action)
 {
-    if (how == resolution::fine)
+    if (action == resolution::fine)
         return;
     if (mismatch.kind == discrepancy_kind::refunded_at_provider)
         return accept_external_refund(tx, by, row, mismatch);
@@ -108,11 +109,11 @@ void apply_resolution(db::transaction& tx, const site::actor& by, const pqxx::ro
     if (mismatch.kind == discrepancy_kind::unknown)
         return credit_untracked_payment(tx,
             {mismatch.order_id.value(), db::get<base::uuid>(row, "account_id"), mismatch.provider_object_id,
-                mismatch.theirs.value()},
+                mismatch.provider_amount.value()},
             site::cause_of(by));
     credit_provider_amount(tx, row, mismatch);
-    if (how == resolution::refund)
-        refund_surplus(tx, mismatch.order_id.value(), mismatch.theirs.value(), "");
+    if (action == resolution::refund)
+        refund_surplus(tx, mismatch.order_id.value(), mismatch.provider_amount.value(), "");
     settle_order(tx, mismatch.order_id.value(), site::cause_of(by));
 }
 
@@ -127,23 +128,23 @@ std::vector<discrepancy> list_discrepancies(db::transaction& tx, const base::uui
 }
 
 void resolve_discrepancy(
-    db::transaction& tx, const site::actor& by, const base::uuid& discrepancy_id, resolution how)
+    db::transaction& tx, const site::actor& by, const base::uuid& discrepancy_id, resolution action)
 {
     const auto found = tx.exec(lock_discrepancy, discrepancy_id);
     if (found.empty())
         throw site::not_found("Discrepancy not found or already resolved.", "id");
     const auto mismatch = read_discrepancy(found[0]);
-    if (std::find(mismatch.resolutions.begin(), mismatch.resolutions.end(), how) ==
+    if (std::find(mismatch.resolutions.begin(), mismatch.resolutions.end(), action) ==
         mismatch.resolutions.end())
         throw site::request_error(site::error_kind::conflict, site::slug::invalid_value,
             "This resolution does not apply to this discrepancy.", "remedy");
-    tx.exec(update_settled, discrepancy_id, by.name(), how);
-    apply_resolution(tx, by, found[0], mismatch, how);
-    const auto what = mismatch.order_number ? "order/" + std::to_string(*mismatch.order_number)
-                                            : "account/" + mismatch.provider;
+    tx.exec(update_settled, discrepancy_id, by.name(), action);
+    apply_resolution(tx, by, found[0], mismatch, action);
+    const auto target = mismatch.order_number ? "order/" + std::to_string(*mismatch.order_number)
+                                              : "account/" + mismatch.provider;
     site::write_audit(tx, service, by, "discrepancy.resolve",
-        seller_audit_target(tx, db::get<base::uuid>(found[0], "seller_id"), what), nullptr,
-        {{"kind", base::name_of(mismatch.kind)}, {"remedy", base::name_of(how)},
+        seller_audit_target(tx, db::get<base::uuid>(found[0], "seller_id"), target), nullptr,
+        {{"kind", base::name_of(mismatch.kind)}, {"remedy", base::name_of(action)},
             {"object", mismatch.provider_object_id}});
 }
 
@@ -156,8 +157,8 @@ void record_discrepancy(db::transaction& tx, const new_discrepancy& mismatch)
         return m ? db::param(to_string(m->currency)) : db::param(nullptr);
     };
     tx.exec(insert_discrepancy, base::new_uuid(), mismatch.kind, mismatch.account_id,
-        mismatch.provider_object_id, mismatch.payment_id, mismatch.order_id, parts(mismatch.ours),
-        code(mismatch.ours), parts(mismatch.theirs), code(mismatch.theirs));
+        mismatch.provider_object_id, mismatch.payment_id, mismatch.order_id, parts(mismatch.our_amount),
+        code(mismatch.our_amount), parts(mismatch.provider_amount), code(mismatch.provider_amount));
 }
 
 } // namespace coursegate::billing

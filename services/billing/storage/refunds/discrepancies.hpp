@@ -46,8 +46,8 @@ struct discrepancy
     std::string provider_object_id;       // the provider's id
     std::optional<base::uuid> order_id{}; // ours
     std::optional<std::int64_t> order_number{};
-    std::optional<money> ours{};
-    std::optional<money> theirs{};
+    std::optional<money> our_amount{};
+    std::optional<money> provider_amount{};
     base::time_point found_at{};
     std::vector<resolution> resolutions; // the resolutions that apply
 };
@@ -56,7 +56,7 @@ std::vector<discrepancy> list_discrepancies(
 
 // Throws `request_error`: not_found (also if it is resolved already), or conflict if the resolution does not apply.
 void resolve_discrepancy(
-    db::transaction& tx, const site::actor& by, const base::uuid& discrepancy_id, resolution how);
+    db::transaction& tx, const site::actor& by, const base::uuid& discrepancy_id, resolution action);
 
 // record_discrepancy() records a discrepancy once, however often it is found.
 struct new_discrepancy
@@ -66,8 +66,8 @@ struct new_discrepancy
     std::string provider_object_id;
     std::optional<base::uuid> payment_id{};
     std::optional<base::uuid> order_id{};
-    std::optional<money> ours{};
-    std::optional<money> theirs{};
+    std::optional<money> our_amount{};
+    std::optional<money> provider_amount{};
 };
 void record_discrepancy(db::transaction& tx, const new_discrepancy& mismatch);
 

@@ -67,28 +67,28 @@ dispute read_dispute(const pqxx::row& row)
     return out;
 }
 
-void audit_dispute(
-    db::transaction& tx, const site::actor& by, const char* what, const order& order, const dispute& disputed)
+void audit_dispute(db::transaction& tx, const site::actor& by, const char* action, const order& order,
+    const dispute& disputed)
 {
-    site::write_audit(tx, service, by, what,
+    site::write_audit(tx, service, by, action,
         seller_audit_target(tx, order.seller_id, "order/" + std::to_string(order.number)), nullptr,
         {{"amount", to_decimal_string(disputed.amount)}, {"currency", to_string(disputed.amount.currency)},
             {"note", disputed.note}});
 }
 
 // `row` is a row of select_dispute, and the order is locked. False: the dispute was closed before.
-bool apply_dispute_outcome(db::transaction& tx, const order& order, const pqxx::row& row, dispute_outcome how,
-    const events::cause& because)
+bool apply_dispute_outcome(db::transaction& tx, const order& order, const pqxx::row& row,
+    dispute_outcome outcome, const events::cause& cause)
 {
     const auto disputed = read_dispute(row);
-    const auto [from, to] = transition_for(how);
+    const auto [from, to] = transition_for(outcome);
     if (tx.exec(update_dispute, disputed.dispute_id, from, to).empty())
         return false;
-    if (how == dispute_outcome::lost) {
+    if (outcome == dispute_outcome::lost) {
         post_to_ledger(tx, {order.order_id, order.seller_id}, db::get<std::string>(row, "provider"),
             chargeback_entries(disputed.dispute_id, disputed.amount));
         if (order.state == order_state::paid)
-            revoke_order_access(tx, order.order_id, because);
+            revoke_order_access(tx, order.order_id, cause);
     }
     return true;
 }
@@ -106,15 +106,16 @@ std::vector<dispute> list_order_disputes(db::transaction& tx, const base::uuid& 
 dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uuid& payment_id,
     const money& amount, const std::string& note)
 {
-    using texts::say;
+    using texts::msg;
     const auto found = tx.exec(select_disputed, payment_id);
     if (found.empty())
         throw site::not_found("Payment not found.", "id");
     const auto order = load_order_for_update(tx, db::get<base::uuid>(found[0], "order_id"));
-    const auto left = read_money(tx.exec(select_disputed, payment_id)[0], "left_of_it", "currency").value();
-    if (amount.parts <= 0 || amount.parts > left.parts || amount.currency != left.currency)
-        throw validation_error("amount", say("The remaining balance of this payment is {amount}."),
-            {{"amount", format_money_neutral(left)}});
+    const auto undisputed =
+        read_money(tx.exec(select_disputed, payment_id)[0], "left_of_it", "currency").value();
+    if (amount.parts <= 0 || amount.parts > undisputed.parts || amount.currency != undisputed.currency)
+        throw validation_error("amount", msg("The remaining balance of this payment is {amount}."),
+            {{"amount", format_money_neutral(undisputed)}});
     const auto id = base::new_uuid();
     tx.exec(insert_dispute, id, payment_id, amount.parts, note);
     auto out = read_dispute(tx.exec(select_dispute, id)[0]);
@@ -124,7 +125,7 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
 }
 
 void close_dispute(
-    db::transaction& tx, const site::actor& by, const base::uuid& dispute_id, dispute_outcome how)
+    db::transaction& tx, const site::actor& by, const base::uuid& dispute_id, dispute_outcome outcome)
 {
     const auto found = tx.exec(select_dispute, dispute_id);
     if (found.empty())
@@ -134,10 +135,10 @@ void close_dispute(
     if (disputed.is_reported)
         throw site::request_error(site::error_kind::conflict, site::slug::outdated,
             "The outcome of this dispute is set by the payment provider.", "id");
-    if (!apply_dispute_outcome(tx, order, found[0], how, site::cause_of(by)))
+    if (!apply_dispute_outcome(tx, order, found[0], outcome, site::cause_of(by)))
         throw site::request_error(
             site::error_kind::conflict, site::slug::outdated, "This dispute is closed.", "id");
-    audit_dispute(tx, by, how == dispute_outcome::lost ? "dispute.lose" : "dispute.win", order, disputed);
+    audit_dispute(tx, by, outcome == dispute_outcome::lost ? "dispute.lose" : "dispute.win", order, disputed);
 }
 
 void record_provider_dispute(
@@ -155,11 +156,11 @@ void record_provider_dispute(
             tx, {discrepancy_kind::refunded_at_provider, account_id, listed.provider_object_id, payment_id,
                     order.order_id, order.total, listed.amount});
     tx.exec(adopt_dispute, payment_id, listed.provider_object_id, listed.amount->parts, listed.state);
-    const auto noted =
+    const auto upserted =
         tx.exec(upsert_reported, payment_id, listed.provider_object_id, listed.amount->parts, listed.reason);
     if (listed.state != dispute_state::opened)
         apply_dispute_outcome(tx, order,
-            tx.exec(select_dispute, db::get<base::uuid>(noted[0], "dispute_id"))[0],
+            tx.exec(select_dispute, db::get<base::uuid>(upserted[0], "dispute_id"))[0],
             listed.state == dispute_state::won ? dispute_outcome::won : dispute_outcome::lost, {});
 }
 

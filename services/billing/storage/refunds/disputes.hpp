@@ -38,7 +38,7 @@ dispute open_dispute(db::transaction& tx, const site::actor& by, const base::uui
 // If the dispute is lost, the money is gone and the buyer loses access. Throws `request_error`: not_found, or conflict
 // if the dispute is already closed, or if the provider reports its outcome.
 void close_dispute(
-    db::transaction& tx, const site::actor& by, const base::uuid& dispute_id, dispute_outcome how);
+    db::transaction& tx, const site::actor& by, const base::uuid& dispute_id, dispute_outcome outcome);
 
 // Records a dispute as the provider reports it, once, and closes it like close_dispute(). If staff have recorded
 // the dispute already, their record is used. Ignores a dispute of a payment that we have not credited.

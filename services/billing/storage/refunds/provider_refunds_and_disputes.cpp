@@ -53,8 +53,8 @@ constexpr db::statement link_manual_refund{"billing.link_manual_refund",
     "update billing.refunds set provider_object_id = $2, state = 'returned', returned_at = coalesce(returned_at, now()),"
     " next_check_at = null where refund_id = $1"};
 
-constexpr db::statement reduce_stuck{
-    "billing.reduce_stuck", "update billing.refunds set amount = amount - $2 where refund_id = $1"};
+constexpr db::statement reduce_stuck_refund{
+    "billing.reduce_stuck_refund", "update billing.refunds set amount = amount - $2 where refund_id = $1"};
 
 constexpr db::statement insert_external_refund{"billing.insert_external_refund", R"(
     insert into billing.refunds (refund_id, payment_id, amount, state, decided_by, reason, provider_idempotency_key, provider_object_id, returned_at)
@@ -62,13 +62,13 @@ constexpr db::statement insert_external_refund{"billing.insert_external_refund",
 
 constexpr db::statement select_fully_refunded{"billing.select_fully_refunded", R"(
     select sum(p.amount) <= sum((select coalesce(sum(r.amount), 0) from billing.refunds r where r.payment_id = p.payment_id))
-      as is_all_back
+      as is_fully_refunded
     from billing.payments p where p.order_id = $1 and p.state = 'succeeded')"};
 
 // A refund that was made in the provider's dashboard, of a payment whose order is locked.
 struct external_refund
 {
-    order of;
+    billing::order order;
     base::uuid payment_id{};
     std::string provider;
     std::string provider_object_id;
@@ -76,38 +76,39 @@ struct external_refund
     std::int64_t left = 0; // of the payment, after all refunds that we know
 };
 
-void mark_refund_sent(
-    db::transaction& tx, const external_refund& external, const pqxx::row& ours, const events::cause& because)
+void mark_refund_sent(db::transaction& tx, const external_refund& external, const pqxx::row& manual_refund,
+    const events::cause& cause)
 {
-    const auto id = db::get<base::uuid>(ours, "refund_id");
+    const auto id = db::get<base::uuid>(manual_refund, "refund_id");
     tx.exec(link_manual_refund, id, external.provider_object_id);
-    if (!db::get<bool>(ours, "is_stuck"))
+    if (!db::get<bool>(manual_refund, "is_stuck"))
         return;
-    post_to_ledger(tx, {external.of.order_id, external.of.seller_id}, external.provider,
-        refund_sent_entries(id, {db::get<std::int64_t>(ours, "amount"), external.of.total.currency}));
-    notify_refund_completed(tx, id, because);
+    post_to_ledger(tx, {external.order.order_id, external.order.seller_id}, external.provider,
+        refund_sent_entries(
+            id, {db::get<std::int64_t>(manual_refund, "amount"), external.order.total.currency}));
+    notify_refund_completed(tx, id, cause);
 }
 
 void post_external_refund_to_ledger(
-    db::transaction& tx, const external_refund& external, const events::cause& because)
+    db::transaction& tx, const external_refund& external, const events::cause& cause)
 {
-    const auto by_hand = tx.exec(lock_manual_refunds, external.payment_id);
-    for (const auto& ours : by_hand)
-        if (db::get<std::int64_t>(ours, "amount") == external.parts)
-            return mark_refund_sent(tx, external, ours, because);
+    const auto manual_refunds = tx.exec(lock_manual_refunds, external.payment_id);
+    for (const auto& manual_refund : manual_refunds)
+        if (db::get<std::int64_t>(manual_refund, "amount") == external.parts)
+            return mark_refund_sent(tx, external, manual_refund, cause);
 
     // What exceeds the rest of the payment is money that we owed the buyer anyway.
-    const auto unowed = std::clamp<std::int64_t>(external.left, 0, external.parts);
-    auto parts = unowed;
-    auto excess = external.parts - unowed;
-    for (const auto& ours : by_hand) {
-        const auto owed = db::get<std::int64_t>(ours, "amount");
-        if (excess == 0 || !db::get<bool>(ours, "is_stuck"))
+    const auto newly_owed = std::clamp<std::int64_t>(external.left, 0, external.parts);
+    auto parts = newly_owed;
+    auto excess = external.parts - newly_owed;
+    for (const auto& manual_refund : manual_refunds) {
+        const auto owed = db::get<std::int64_t>(manual_refund, "amount");
+        if (excess == 0 || !db::get<bool>(manual_refund, "is_stuck"))
             continue;
         if (owed <= excess)
-            mark_refund_sent(tx, external, ours, because);
+            mark_refund_sent(tx, external, manual_refund, cause);
         else {
-            tx.exec(reduce_stuck, db::get<base::uuid>(ours, "refund_id"), excess);
+            tx.exec(reduce_stuck_refund, db::get<base::uuid>(manual_refund, "refund_id"), excess);
             parts += excess;
         }
         excess -= std::min(owed, excess);
@@ -117,14 +118,16 @@ void post_external_refund_to_ledger(
     const auto id = base::new_uuid();
     tx.exec(insert_external_refund, id, external.payment_id, parts, decided_by_provider,
         external.provider_object_id);
-    const ledger_order of{external.of.order_id, external.of.seller_id};
-    if (unowed > 0 && (external.of.state == order_state::paid || external.of.state == order_state::refunded))
-        post_to_ledger(
-            tx, of, external.provider, refund_owed_entries(id, {unowed, external.of.total.currency}));
-    post_to_ledger(tx, of, external.provider, refund_sent_entries(id, {parts, external.of.total.currency}));
-    if (db::get<bool>(tx.exec(select_fully_refunded, external.of.order_id)[0], "is_all_back"))
-        revoke_order_access(tx, external.of.order_id, because);
-    notify_refund_completed(tx, id, because);
+    const ledger_order order_ref{external.order.order_id, external.order.seller_id};
+    if (newly_owed > 0 &&
+        (external.order.state == order_state::paid || external.order.state == order_state::refunded))
+        post_to_ledger(tx, order_ref, external.provider,
+            refund_owed_entries(id, {newly_owed, external.order.total.currency}));
+    post_to_ledger(
+        tx, order_ref, external.provider, refund_sent_entries(id, {parts, external.order.total.currency}));
+    if (db::get<bool>(tx.exec(select_fully_refunded, external.order.order_id)[0], "is_fully_refunded"))
+        revoke_order_access(tx, external.order.order_id, cause);
+    notify_refund_completed(tx, id, cause);
 }
 
 } // namespace
@@ -140,12 +143,12 @@ std::vector<due_reversals> claim_due_reversals(db::transaction& tx, const base::
 {
     std::vector<due_reversals> out;
     for (const auto& row : tx.exec(lease_reversals, limit)) {
-        auto& one = out.emplace_back();
-        one.account = read_provider_account(row, keys);
-        one.payment.payment_id = db::get<base::uuid>(row, "payment_id");
-        one.payment.provider_object_id = db::get<std::string>(row, "provider_object_id");
-        one.lease = db::get<base::time_point>(row, "next_reversal_check_at");
-        one.poll_count = db::get<int>(row, "reversal_poll_count");
+        auto& due = out.emplace_back();
+        due.account = read_provider_account(row, keys);
+        due.payment.payment_id = db::get<base::uuid>(row, "payment_id");
+        due.payment.provider_object_id = db::get<std::string>(row, "provider_object_id");
+        due.lease = db::get<base::time_point>(row, "next_reversal_check_at");
+        due.poll_count = db::get<int>(row, "reversal_poll_count");
     }
     return out;
 }
@@ -174,7 +177,7 @@ void record_reversals(
 }
 
 bool record_external_refund(db::transaction& tx, const base::uuid& account_id,
-    const provider_refund& reported, const events::cause& because)
+    const provider_refund& reported, const events::cause& cause)
 {
     const auto read = [&] {
         return tx.exec(select_refunded, account_id, reported.payment_object_id, reported.provider_object_id,
@@ -186,17 +189,17 @@ bool record_external_refund(db::transaction& tx, const base::uuid& account_id,
     if (db::get<payment_state>(before[0], "state") != payment_state::succeeded)
         return false;
     external_refund found;
-    found.of = load_order_for_update(tx, db::get<base::uuid>(before[0], "order_id"));
+    found.order = load_order_for_update(tx, db::get<base::uuid>(before[0], "order_id"));
     const auto row = read()[0]; // again, now that nobody else can add a refund
     if (db::get<bool>(row, "is_known"))
         return true;
     found.payment_id = db::get<base::uuid>(row, "payment_id");
     if (!reported.amount || reported.amount->parts <= 0 ||
-        reported.amount->currency != found.of.total.currency)
+        reported.amount->currency != found.order.total.currency)
     {
         record_discrepancy(
             tx, {discrepancy_kind::refunded_at_provider, account_id, reported.provider_object_id,
-                    found.payment_id, found.of.order_id, found.of.total, reported.amount});
+                    found.payment_id, found.order.order_id, found.order.total, reported.amount});
         return true;
     }
     found.provider = db::get<std::string>(row, "provider");
@@ -205,7 +208,7 @@ bool record_external_refund(db::transaction& tx, const base::uuid& account_id,
     found.left = db::get<std::int64_t>(row, "left_of_it");
     if (db::get<bool>(row, "is_ours") || (found.parts > found.left && db::get<bool>(row, "is_in_progress")))
         return false;
-    post_external_refund_to_ledger(tx, found, because);
+    post_external_refund_to_ledger(tx, found, cause);
     return true;
 }
 

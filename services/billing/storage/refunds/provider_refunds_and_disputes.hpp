@@ -47,6 +47,6 @@ void record_reversals(
 // A stuck refund of ours counts as sent, as far as this refund covers it. False: call again later, because the payment
 // is not credited yet, or because a refund of ours must get its response first.
 bool record_external_refund(db::transaction& tx, const base::uuid& account_id,
-    const provider_refund& reported, const events::cause& because = {});
+    const provider_refund& reported, const events::cause& cause = {});
 
 } // namespace coursegate::billing

@@ -25,7 +25,7 @@ BOOST_DESCRIBE_STRUCT(pending_refund_request, (), (order_id, number, reason))
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement select_request{"billing.select_request",
     "select state, reason, answer, requested_at from billing.refund_requests where order_id = $1"};
@@ -95,9 +95,10 @@ refund_request_status load_refund_request(db::transaction& tx, const order& orde
         // cancelled.
         if (*percent < 100 && is_event_cancelled(tx, order.product_id))
             percent = 100;
-        const auto kept = prorate_amount(order.total, order.quantity - order.returned, order.quantity).parts *
-                          (100 - *percent) / 100;
-        out.due = money{std::max<std::int64_t>(0, out.left.parts - kept), order.total.currency};
+        const auto retained_parts =
+            prorate_amount(order.total, order.quantity - order.returned, order.quantity).parts *
+            (100 - *percent) / 100;
+        out.due = money{std::max<std::int64_t>(0, out.left.parts - retained_parts), order.total.currency};
         // A refund by any means settles the request once it covers what is due.
         if (out.state == refund_request_state::requested && has_refund_since && *percent > 0 &&
             out.due->parts == 0)
@@ -114,10 +115,10 @@ void request_refund(db::transaction& tx, const base::uuid& order_id, const std::
     if (status.state)
         return;
     if (!status.can_request)
-        throw validation_error("reason", say("This order has no refundable amount. Contact the seller."));
+        throw validation_error("reason", msg("This order has no refundable amount. Contact the seller."));
     const auto why = validate_form_line(reason, "reason", 500);
     if (why.empty())
-        throw validation_error("reason", say("Enter a short reason for the seller."));
+        throw validation_error("reason", msg("Enter a short reason for the seller."));
     add_refund_request(tx, order, why);
 }
 
@@ -127,10 +128,10 @@ void add_refund_request(db::transaction& tx, const order& order, const std::stri
     const auto id = base::to_string(order.order_id);
     for (const auto& user_id : list_staff_to_notify(tx, order.seller_id, "refunds")) {
         events::notification_requested notification(events::sender::school(), user_id,
-            "sale/" + id + "/refund-asked", say("A buyer requested a refund"),
-            say("“{title}”, order {number}"),
+            "sale/" + id + "/refund-asked", msg("A buyer requested a refund"),
+            msg("“{title}”, order {number}"),
             {{"title", order.title}, {"number", std::to_string(order.number)}});
-        notification.set_link("/admin/sales/orders/" + id, say("View order"));
+        notification.set_link("/admin/sales/orders/" + id, msg("View order"));
         outbox::add(tx, "billing", notification);
     }
 }
@@ -144,7 +145,7 @@ void approve_refund(db::transaction& tx, const site::actor& by, const base::uuid
     const auto offered = status.due && status.due->parts > 0 ? *status.due : status.left;
     if (amount.parts != offered.parts)
         throw validation_error(
-            "grant", say("The amount has changed since you opened this page. Review it and try again."));
+            "grant", msg("The amount has changed since you opened this page. Review it and try again."));
     tx.exec(update_request, order_id, refund_request_state::granted, std::string());
     issue_refund(tx, by, {order_id, amount, true, reason});
 }
@@ -157,14 +158,14 @@ void decline_refund(
         return;
     const auto why = validate_form_line(answer, "answer", 500);
     if (why.empty())
-        throw validation_error("answer", say("Enter a short reason for the buyer."));
+        throw validation_error("answer", msg("Enter a short reason for the buyer."));
     tx.exec(update_request, order_id, refund_request_state::declined, why);
     const auto id = base::to_string(order_id);
     events::notification_requested notification(events::sender::reply(), order.user_id,
-        "order/" + id + "/refund-declined", say("The seller declined the refund request"),
-        say("“{title}”, order {number}"), {{"title", order.title}, {"number", std::to_string(order.number)}});
+        "order/" + id + "/refund-declined", msg("The seller declined the refund request"),
+        msg("“{title}”, order {number}"), {{"title", order.title}, {"number", std::to_string(order.number)}});
     notification.topic = events::topics::purchases;
-    notification.set_link("/purchases/" + id, say("View order"));
+    notification.set_link("/purchases/" + id, msg("View order"));
     if (!is_buyer_deleted(tx, order.user_id))
         outbox::add(tx, "billing", notification, site::cause_of(by));
     site::write_audit(tx, "billing", by, "order.decline_refund",

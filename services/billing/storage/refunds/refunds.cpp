@@ -20,10 +20,10 @@ BOOST_DESCRIBE_STRUCT(refund, (), (refund_id, payment_id, provider, reason, deta
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // The amount of each payment that is neither refunded nor disputed.
-constexpr db::statement select_left{"billing.select_left", R"(
+constexpr db::statement select_refundable_balances{"billing.select_refundable_balances", R"(
     select p.payment_id, a.provider, p.amount
       - coalesce((select sum(r.amount) from billing.refunds r where r.payment_id = p.payment_id), 0)::bigint
       - coalesce((select sum(d.amount) from billing.disputes d where d.payment_id = p.payment_id and d.state <> 'won'), 0)::bigint
@@ -101,7 +101,7 @@ std::vector<payment_balance> refundable_balances(
     db::transaction& tx, const base::uuid& order_id, currency currency)
 {
     std::vector<payment_balance> out;
-    for (const auto& r : tx.exec(select_left, order_id, to_string(currency)))
+    for (const auto& r : tx.exec(select_refundable_balances, order_id, to_string(currency)))
         if (const auto parts = db::get<std::int64_t>(r, "left_of_it"); parts > 0)
             out.push_back({db::get<base::uuid>(r, "payment_id"), db::get<std::string>(r, "provider"), parts});
     return out;
@@ -110,8 +110,8 @@ std::vector<payment_balance> refundable_balances(
 std::int64_t total_balance(const std::vector<payment_balance>& all)
 {
     std::int64_t out = 0;
-    for (const auto& one : all)
-        out += one.parts;
+    for (const auto& balance : all)
+        out += balance.parts;
     return out;
 }
 
@@ -145,7 +145,7 @@ std::vector<created_refund> create_refunds(db::transaction& tx, const std::vecto
 struct locked_refund
 {
     billing::refund refund;
-    ledger_order of;
+    ledger_order order_ref;
     std::int64_t order_number = 0;
 };
 
@@ -170,11 +170,12 @@ std::string order_audit_target(db::transaction& tx, const base::uuid& seller_id,
 }
 
 void close_stuck_refund(
-    db::transaction& tx, const site::actor& by, const locked_refund& held, std::string_view detail)
+    db::transaction& tx, const site::actor& by, const locked_refund& locked, std::string_view detail)
 {
-    const auto& refund = held.refund;
+    const auto& refund = locked.refund;
     tx.exec(update_sent_manually, refund.refund_id, detail, transition_for(refund_trigger::returned).to);
-    post_to_ledger(tx, held.of, refund.provider, refund_sent_entries(refund.refund_id, refund.amount));
+    post_to_ledger(
+        tx, locked.order_ref, refund.provider, refund_sent_entries(refund.refund_id, refund.amount));
     notify_refund_completed(tx, refund.refund_id, site::cause_of(by));
 }
 
@@ -183,45 +184,45 @@ void close_stuck_refund(
 std::vector<refund> issue_refund(db::transaction& tx, const site::actor& by, const refund_decision& decision)
 {
     const auto order = load_order_for_update(tx, decision.order_id);
-    const auto there = refundable_balances(tx, order.order_id, decision.amount.currency);
-    const auto limit = total_balance(there);
+    const auto balances = refundable_balances(tx, order.order_id, decision.amount.currency);
+    const auto limit = total_balance(balances);
     if (decision.amount.parts > limit || decision.amount.parts < 0 ||
-        (decision.amount.parts == 0 && !decision.closes))
+        (decision.amount.parts == 0 && !decision.revokes_access))
     {
         const money left{limit, decision.amount.currency};
         throw validation_error(
-            "amount", say("You can refund up to {amount}."), {{"amount", format_money_neutral(left)}});
+            "amount", msg("You can refund up to {amount}."), {{"amount", format_money_neutral(left)}});
     }
     if (decision.amount.currency == currency::stars && decision.amount.parts != 0 &&
         decision.amount.parts != limit)
-        throw validation_error("amount", say("Telegram refunds a payment in Stars only in full."));
+        throw validation_error("amount", msg("Telegram refunds a payment in Stars only in full."));
     const bool was_earned = order.state == order_state::paid || order.state == order_state::refunded;
-    for (const auto& issued : create_refunds(tx, there, decision.amount, by.name(), decision.reason))
+    for (const auto& issued : create_refunds(tx, balances, decision.amount, by.name(), decision.reason))
         if (was_earned)
             post_to_ledger(tx, {order.order_id, order.seller_id}, issued.provider,
                 refund_owed_entries(issued.refund_id, issued.amount));
-    const bool closes = decision.closes || decision.amount.parts == limit;
-    if (order.state == order_state::paid && closes)
+    const bool revokes_access = decision.revokes_access || decision.amount.parts == limit;
+    if (order.state == order_state::paid && revokes_access)
         revoke_order_access(tx, order.order_id, site::cause_of(by));
     site::write_audit(tx, service, by, "order.refund", order_audit_target(tx, order.seller_id, order.number),
         nullptr,
         {{"amount", to_decimal_string(decision.amount)}, {"currency", to_string(decision.amount.currency)},
-            {"revokes_access", closes}, {"reason", decision.reason}});
+            {"revokes_access", revokes_access}, {"reason", decision.reason}});
     return list_order_refunds(tx, order.order_id);
 }
 
 money refund_prorated_share(db::transaction& tx, const site::actor& by, const order& order, int quantity,
     int percent, const std::string& reason)
 {
-    const auto there = refundable_balances(tx, order.order_id, order.total.currency);
+    const auto balances = refundable_balances(tx, order.order_id, order.total.currency);
     auto share = prorate_amount(
-        {std::max<std::int64_t>(0, total_balance(there) - order.withheld_amount), order.total.currency},
+        {std::max<std::int64_t>(0, total_balance(balances) - order.withheld_amount), order.total.currency},
         quantity, order.quantity - order.returned);
     if (const auto withheld_amount = share.parts * (100 - percent) / 100; withheld_amount > 0) {
         share.parts -= withheld_amount;
         tx.exec(update_withheld, order.order_id, withheld_amount);
     }
-    for (const auto& issued : create_refunds(tx, there, share, by.name(), reason)) {
+    for (const auto& issued : create_refunds(tx, balances, share, by.name(), reason)) {
         post_to_ledger(tx, {order.order_id, order.seller_id}, issued.provider,
             refund_owed_entries(issued.refund_id, issued.amount));
         if (issued.amount == share)
@@ -264,36 +265,36 @@ void mark_refunded_manually(
     db::transaction& tx, const site::actor& by, const base::uuid& refund_id, const std::string& proof)
 {
     if (proof.empty())
-        throw validation_error("proof", say("Enter a reference number, date or link for the refund."));
-    const auto held = lock_stuck_refund(tx, refund_id);
-    const auto& amount = held.refund.amount;
-    close_stuck_refund(tx, by, held, proof);
+        throw validation_error("proof", msg("Enter a reference number, date or link for the refund."));
+    const auto locked = lock_stuck_refund(tx, refund_id);
+    const auto& amount = locked.refund.amount;
+    close_stuck_refund(tx, by, locked, proof);
     site::write_audit(tx, service, by, "refund.mark_sent",
-        order_audit_target(tx, held.of.seller_id, held.order_number), nullptr,
+        order_audit_target(tx, locked.order_ref.seller_id, locked.order_number), nullptr,
         {{"amount", to_decimal_string(amount)}, {"currency", to_string(amount.currency)}, {"proof", proof}});
 }
 
 void mark_never_arrived(db::transaction& tx, const site::actor& by, const base::uuid& refund_id)
 {
-    const auto held = lock_stuck_refund(tx, refund_id);
-    const auto& amount = held.refund.amount;
-    if (held.refund.provider != "transfer") // a provider has confirmed every other payment
+    const auto locked = lock_stuck_refund(tx, refund_id);
+    const auto& amount = locked.refund.amount;
+    if (locked.refund.provider != "transfer") // a provider has confirmed every other payment
         throw site::not_found("Refund not found.", "id");
-    close_stuck_refund(tx, by, held, never_arrived);
+    close_stuck_refund(tx, by, locked, never_arrived);
     site::write_audit(tx, service, by, "payment.reverse",
-        order_audit_target(tx, held.of.seller_id, held.order_number), nullptr,
+        order_audit_target(tx, locked.order_ref.seller_id, locked.order_number), nullptr,
         {{"amount", to_decimal_string(amount)}, {"currency", to_string(amount.currency)}});
 }
 
 // The provider rejected the old request, so that request can't take effect any more, and a new key is safe.
 void retry_refund(db::transaction& tx, const site::actor& by, const base::uuid& refund_id)
 {
-    const auto held = lock_stuck_refund(tx, refund_id);
+    const auto locked = lock_stuck_refund(tx, refund_id);
     tx.exec(update_for_retry, refund_id, base::new_uuid(), transition_for(refund_trigger::retry).to);
-    retry_other_parts_in_stars(tx, held.refund.payment_id);
+    retry_other_parts_in_stars(tx, locked.refund.payment_id);
     tx.wake_after_commit(std::string(payments_topic));
     site::write_audit(tx, service, by, "refund.retry",
-        order_audit_target(tx, held.of.seller_id, held.order_number), nullptr, nullptr);
+        order_audit_target(tx, locked.order_ref.seller_id, locked.order_number), nullptr, nullptr);
 }
 
 } // namespace coursegate::billing

@@ -44,7 +44,7 @@ struct refund_decision
 {
     base::uuid order_id{};
     money amount; // refunding all that is left revokes access; 0, with `revokes_access`: only revoke access
-    bool closes = false; // revoke access even after a partial refund
+    bool revokes_access = false; // revoke access even after a partial refund
     std::string reason;
 };
 // Creates one refund for each payment that the amount draws on, the newest payment first. Returns all of the order's

@@ -42,18 +42,18 @@ void refund_items(db::transaction& tx, const site::actor& by, const base::uuid& 
     const auto order = load_order_for_update(tx, order_id);
     const int left = order.state == order_state::paid ? order.quantity - order.returned : 0;
     if (quantity < 1 || quantity > left)
-        throw validation_error("unit_count", texts::say("Items that can still be refunded: {n}."),
+        throw validation_error("unit_count", texts::msg("Items that can still be refunded: {n}."),
             {{"n", std::to_string(left)}});
-    const auto because = site::cause_of(by);
+    const auto cause = site::cause_of(by);
     const auto amount = refund_prorated_share(tx, by, order, quantity, percent, reason);
-    const auto counted = tx.exec(count_returned, order_id, quantity);
+    const auto updated = tx.exec(count_returned, order_id, quantity);
     if (quantity == left)
-        revoke_order_access(tx, order_id, because);
+        revoke_order_access(tx, order_id, cause);
     else {
-        std::vector<events::envelope> news;
-        for (const auto course_id : db::get<std::vector<std::int64_t>>(counted[0], "courses"))
-            news.push_back(entitlement_changed_event(order.user_id, course_id, because));
-        outbox::add_envelopes(tx, news);
+        std::vector<events::envelope> envelopes;
+        for (const auto course_id : db::get<std::vector<std::int64_t>>(updated[0], "courses"))
+            envelopes.push_back(entitlement_changed_event(order.user_id, course_id, cause));
+        outbox::add_envelopes(tx, envelopes);
     }
     site::write_audit(tx, service, by, "order.return",
         seller_audit_target(tx, order.seller_id, "order/" + std::to_string(order.number)), nullptr,
@@ -67,7 +67,7 @@ void refund_items_as_staff(db::transaction& tx, const site::actor& by, const bas
     const auto locked = load_order_for_update(tx, order_id);
     if (locked.total.currency == currency::stars && locked.total.parts > 0 &&
         quantity < locked.quantity - locked.returned)
-        throw validation_error("unit_count", texts::say("Telegram refunds a payment in Stars only in full."));
+        throw validation_error("unit_count", texts::msg("Telegram refunds a payment in Stars only in full."));
     refund_items(tx, by, order_id, quantity, reason);
 }
 
@@ -81,11 +81,11 @@ void refund_returned_items(db::transaction& tx, const base::uuid& order_id)
     const auto order = load_order_for_update(tx, order_id);
     for (const auto& row : tx.exec(select_due_return, order_id)) {
         site::actor by;
-        by.who = db::get<std::string>(row, "requested_by");
+        by.principal = db::get<std::string>(row, "requested_by");
         if (const auto quantity = db::get<int>(row, "unit_count"); quantity > 0)
-            for (const auto& some : tx.exec(select_due_percents, order_id, order.returned + 1, quantity))
+            for (const auto& tier : tx.exec(select_due_percents, order_id, order.returned + 1, quantity))
                 refund_items(
-                    tx, by, order_id, db::get<int>(some, "unit_count"), "", db::get<int>(some, "percent"));
+                    tx, by, order_id, db::get<int>(tier, "unit_count"), "", db::get<int>(tier, "percent"));
         else
             add_refund_request(tx, order, db::get_optional<std::string>(row, "titles").value_or(order.title));
     }

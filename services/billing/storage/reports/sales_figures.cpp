@@ -85,11 +85,11 @@ order_source find_order_source(
 sales_figures load_sales_figures(db::transaction& tx, const base::uuid& seller_id, currency currency,
     const std::vector<base::time_point>& bounds)
 {
-    const auto in = to_string(currency);
+    const auto currency_code = to_string(currency);
     const auto from = bounds.front(), to = bounds.back();
     sales_figures out;
     out.revenue_by_bar.resize(bounds.size() - 1);
-    for (const auto& row : tx.exec(select_sales_figures, seller_id, in, from, to,
+    for (const auto& row : tx.exec(select_sales_figures, seller_id, currency_code, from, to,
              db::timestamp_array({bounds.begin(), bounds.end()})))
     {
         const auto list = db::get<std::string>(row, "list");
@@ -105,10 +105,10 @@ sales_figures load_sales_figures(db::transaction& tx, const base::uuid& seller_i
         else
             out.totals = totals;
     }
-    const auto funnel = tx.exec(select_views_and_unpaid, seller_id, in, from, to);
+    const auto funnel = tx.exec(select_views_and_unpaid, seller_id, currency_code, from, to);
     out.unpaid_orders = db::get<int>(funnel[0], "unpaid");
     out.views = db::get<int>(funnel[0], "views");
-    for (const auto& r : tx.exec(select_providers_used, seller_id, in, from, to))
+    for (const auto& r : tx.exec(select_providers_used, seller_id, currency_code, from, to))
         out.providers.push_back({db::get<std::string>(r, "provider"), db::get<std::int64_t>(r, "arrived")});
     return out;
 }

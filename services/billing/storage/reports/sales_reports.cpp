@@ -53,25 +53,25 @@ currency read_currency(const pqxx::row& row)
     return parse_currency(db::get<std::string>(row, "currency")).value();
 }
 
-std::string currency_code_or_empty(const std::optional<currency>& wanted)
+std::string currency_code_or_empty(const std::optional<currency>& filter_currency)
 {
-    return wanted ? std::string(to_string(*wanted)) : std::string();
+    return filter_currency ? std::string(to_string(*filter_currency)) : std::string();
 }
 
 } // namespace
 
 std::vector<ledger_entry_view> list_ledger_entries(
-    db::transaction& tx, const entry_filter& filter, std::optional<std::int64_t> below, int limit)
+    db::transaction& tx, const entry_filter& filter, std::optional<std::int64_t> before_id, int limit)
 {
     std::vector<ledger_entry_view> out;
     for (const auto& row : tx.exec(select_entries, filter.seller_id, filter.from, filter.to, filter.account,
              filter.provider, currency_code_or_empty(filter.currency), filter.product_id, filter.order_id,
-             below, limit, filter.is_by_payment_date))
+             before_id, limit, filter.is_by_payment_date))
     {
-        auto one = db::read<ledger_entry_view>(row);
-        one.amount = {db::get<std::int64_t>(row, "amount"), read_currency(row)};
-        one.order_number = db::get<std::int64_t>(row, "number");
-        out.push_back(std::move(one));
+        auto entry = db::read<ledger_entry_view>(row);
+        entry.amount = {db::get<std::int64_t>(row, "amount"), read_currency(row)};
+        entry.order_number = db::get<std::int64_t>(row, "number");
+        out.push_back(std::move(entry));
     }
     return out;
 }

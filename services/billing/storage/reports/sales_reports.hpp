@@ -43,9 +43,9 @@ struct ledger_entry_view
     std::string tracking_tag{};    // of the order
     bool is_test = false;          // the order
 };
-// The newest first; `below`: only entries with a smaller entry_id.
+// The newest first; `before_id`: only entries with a smaller entry_id.
 std::vector<ledger_entry_view> list_ledger_entries(
-    db::transaction& tx, const entry_filter& filter, std::optional<std::int64_t> below, int limit);
+    db::transaction& tx, const entry_filter& filter, std::optional<std::int64_t> before_id, int limit);
 // The sums of all matching entries, one for each currency.
 std::vector<money> ledger_totals(db::transaction& tx, const entry_filter& filter);
 
@@ -60,7 +60,7 @@ struct ledger_imbalance
 {
     base::uuid order_id{};
     std::int64_t order_number = 0;
-    std::string what;
+    std::string description;
 };
 std::vector<ledger_imbalance> list_ledger_imbalances(db::transaction& tx, const base::uuid& seller_id);
 

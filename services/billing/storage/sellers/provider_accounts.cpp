@@ -56,7 +56,7 @@ constexpr db::statement update_mode{"billing.update_mode",
 constexpr db::statement update_is_on{"billing.update_is_on",
     "update billing.provider_accounts set is_enabled = $2 where account_id = $1 returning seller_id, provider"};
 
-constexpr db::statement update_trouble{"billing.update_trouble",
+constexpr db::statement update_last_error{"billing.update_last_error",
     "update billing.provider_accounts set last_error = $2 where account_id = $1 and last_error <> $2"};
 
 constexpr db::statement select_course_of_seller{"billing.select_course_of_seller",
@@ -96,10 +96,10 @@ std::string account_audit_target(
 
 } // namespace
 
-std::string seller_audit_target(db::transaction& tx, const base::uuid& seller_id, const std::string& what)
+std::string seller_audit_target(db::transaction& tx, const base::uuid& seller_id, const std::string& suffix)
 {
     const auto course_id = db::get<std::int64_t>(tx.exec(select_course_of_seller, seller_id)[0], "course_id");
-    return "course/" + std::to_string(course_id) + "/" + what;
+    return "course/" + std::to_string(course_id) + "/" + suffix;
 }
 
 provider_account read_provider_account(const pqxx::row& stored, const base::keyring& keys)
@@ -120,8 +120,8 @@ std::vector<seller_account> list_provider_accounts(db::transaction& tx, const ba
         auto account = db::read<seller_account>(row);
         account.mode = db::read<account_mode>(row);
         account.settings = nlohmann::json::parse(db::get<std::string>(row, "settings"));
-        for (const auto& word : db::get<std::vector<std::string>>(row, "currencies"))
-            account.currencies.push_back(parse_currency(word).value());
+        for (const auto& code : db::get<std::vector<std::string>>(row, "currencies"))
+            account.currencies.push_back(parse_currency(code).value());
         account.has_secret = !row["secret_ciphertext"].is_null();
         account.has_webhook_secret = !row["webhook_secret_ciphertext"].is_null();
         account.webhook_path =
@@ -188,14 +188,16 @@ void save_provider_account(
             {"offers_renewal", verified.offers_renewal}});
 }
 
-void set_account_enabled(db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool on)
+void set_account_enabled(
+    db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool is_enabled)
 {
-    const auto found = tx.exec(update_is_on, account_id, on);
+    const auto found = tx.exec(update_is_on, account_id, is_enabled);
     if (found.empty())
         throw site::not_found("Payment account not found.", "id");
     const auto target = account_audit_target(
         tx, db::get<base::uuid>(found[0], "seller_id"), db::get<std::string>(found[0], "provider"));
-    site::write_audit(tx, service, by, "payment_account.switch", target, nullptr, {{"is_enabled", on}});
+    site::write_audit(
+        tx, service, by, "payment_account.switch", target, nullptr, {{"is_enabled", is_enabled}});
 }
 
 std::optional<provider_account> find_account_by_webhook(
@@ -216,7 +218,7 @@ void save_account_mode(db::transaction& tx, const provider_account& account, con
 void record_credentials_error(
     db::transaction& tx, const base::uuid& account_id, const std::string& last_error)
 {
-    tx.exec_deferred(update_trouble, account_id, last_error);
+    tx.exec_deferred(update_last_error, account_id, last_error);
 }
 
 void record_renewal_rejected(db::transaction& tx, const base::uuid& account_id)

@@ -77,7 +77,8 @@ void save_provider_account(
 
 // Switches the account on or off without testing it. Payments in progress continue. Throws `request_error`
 // (not_found).
-void set_account_enabled(db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool on);
+void set_account_enabled(
+    db::transaction& tx, const site::actor& by, const base::uuid& account_id, bool is_enabled);
 
 // Finds the account by the provider and token in a webhook's URL.
 std::optional<provider_account> find_account_by_webhook(db::transaction& tx, const base::keyring& keys,

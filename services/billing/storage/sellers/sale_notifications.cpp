@@ -14,7 +14,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement select_frequency{"billing.select_frequency",
     "select frequency from billing.sale_notification_settings where seller_id = $1 and user_id = $2"};
@@ -67,8 +67,9 @@ constexpr db::statement delete_former_subscribers{"billing.delete_former_subscri
 
 std::string format_total(const pqxx::row& row)
 {
-    const auto in = parse_currency(db::get<std::string>(row, "currency")).value();
-    return format_money({db::get<std::int64_t>(row, "total"), in}, db::get<std::string>(row, "locale"));
+    const auto order_currency = parse_currency(db::get<std::string>(row, "currency")).value();
+    return format_money(
+        {db::get<std::int64_t>(row, "total"), order_currency}, db::get<std::string>(row, "locale"));
 }
 
 } // namespace
@@ -81,13 +82,13 @@ std::string load_notification_frequency(
 }
 
 void set_notification_frequency(
-    db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id, const std::string& how)
+    db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id, const std::string& frequency)
 {
-    site::validate_one_of(how, "notifications", {"each", "daily", "none"});
-    if (how == "none")
+    site::validate_one_of(frequency, "notifications", {"each", "daily", "none"});
+    if (frequency == "none")
         tx.exec(delete_frequency, seller_id, user_id);
     else
-        tx.exec(upsert_frequency, seller_id, user_id, how);
+        tx.exec(upsert_frequency, seller_id, user_id, frequency);
 }
 
 std::vector<base::uuid> list_staff_to_notify(
@@ -96,20 +97,20 @@ std::vector<base::uuid> list_staff_to_notify(
     return db::column<base::uuid>(tx.exec(select_staff_to_notify, seller_id, permission), "user_id");
 }
 
-void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because)
+void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& cause)
 {
     const auto path = "/admin/sales/orders/" + base::to_string(order_id);
     for (const auto& row : tx.exec(select_order_recipients, order_id)) {
         events::notification_requested notification(events::sender::school(),
             db::get<base::uuid>(row, "user_id"), "sale/" + base::to_string(order_id),
-            db::get<bool>(row, "is_test") ? say("Test order paid: {total}") : say("Order paid: {total}"),
-            say("“{title}”, order {number}"),
+            db::get<bool>(row, "is_test") ? msg("Test order paid: {total}") : msg("Order paid: {total}"),
+            msg("“{title}”, order {number}"),
             {{"total", format_total(row)},
                 {"title",
                     title_with_quantity(db::get<std::string>(row, "title"), db::get<int>(row, "quantity"))},
                 {"number", std::to_string(db::get<std::int64_t>(row, "number"))}});
-        notification.set_link(path, say("View order"));
-        outbox::add(tx, "billing", notification, because);
+        notification.set_link(path, msg("View order"));
+        outbox::add(tx, "billing", notification, cause);
     }
 }
 
@@ -123,12 +124,12 @@ void send_daily_sales_digests(db::transaction& tx)
                                        base::to_iso8601(db::get<base::time_point>(row, "at"));
         events::notification_requested notification(events::sender::school(),
             db::get<base::uuid>(row, "user_id"), deduplication_key,
-            is_free ? say("Free orders today: {orders}") : say("Sales today: {total}"),
-            is_free ? say("Registrations and other free orders since yesterday evening.")
-                    : say("Orders paid since yesterday evening: {orders}"),
+            is_free ? msg("Free orders today: {orders}") : msg("Sales today: {total}"),
+            is_free ? msg("Registrations and other free orders since yesterday evening.")
+                    : msg("Orders paid since yesterday evening: {orders}"),
             {{"total", is_free ? "" : format_total(row)},
                 {"orders", std::to_string(db::get<int>(row, "orders"))}});
-        notification.set_link("/admin/sales?seller=" + seller, say("View sales"));
+        notification.set_link("/admin/sales?seller=" + seller, msg("View sales"));
         outbox::add(tx, "billing", notification);
     }
 }

@@ -13,12 +13,12 @@ namespace coursegate::billing {
 std::string load_notification_frequency(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id);
 // Throws `request_error` naming "notifications".
-void set_notification_frequency(
-    db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id, const std::string& how);
+void set_notification_frequency(db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id,
+    const std::string& frequency);
 
 // Notifies the staff who chose "each" of a paid order, if they still run the shop. Idempotent: nobody is
 // notified twice. A free order waits for the digest.
-void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& because);
+void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& cause);
 
 // Sends daily subscribers a digest of the orders paid since the previous day, in their local evening, and all
 // subscribers one of the free orders. Removes the subscriptions of people who have left.

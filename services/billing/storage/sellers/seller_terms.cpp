@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(seller_terms, (),
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_document_length = 40'000;
 constexpr std::int64_t max_terms_updates_per_day = 20; // each version is kept, for the orders that saw it
@@ -50,31 +50,31 @@ void validate_refund_schedule(const seller_terms& terms)
         if (terms.refund_tier_days[i] <= terms.refund_tier_days[i - 1] ||
             terms.refund_tier_percents[i] >= terms.refund_tier_percents[i - 1])
             throw validation_error(
-                "scale", say("Each row must have more days and a lower percentage than the previous row."));
+                "scale", msg("Each row must have more days and a lower percentage than the previous row."));
 }
 
 seller_terms validate_terms(seller_terms terms)
 {
     if (terms.kind != "company" && terms.kind != "sole_proprietor" && terms.kind != "self_employed" &&
         terms.kind != "person")
-        throw validation_error("kind", say("Select your business type."));
+        throw validation_error("kind", msg("Select your business type."));
     terms.legal_name = validate_form_line(terms.legal_name, "legal_name", 200);
     if (terms.legal_name.empty())
-        throw validation_error("legal_name", say("Enter your legal name."));
+        throw validation_error("legal_name", msg("Enter your legal name."));
     terms.tax_number = validate_form_line(terms.tax_number, "tax_number", 30);
     const auto digits = std::ranges::count_if(terms.tax_number, [](char c) { return c >= '0' && c <= '9'; });
     if (digits < 5 && !(terms.kind == "person" && terms.tax_number.empty()))
-        throw validation_error("tax_number", say("Enter your tax ID."));
+        throw validation_error("tax_number", msg("Enter your tax ID."));
     terms.offer = validate_markdown(terms.offer, "offer", max_document_length);
     if (terms.offer.empty())
-        throw validation_error("offer", say("Paste the text or a link to it."));
+        throw validation_error("offer", msg("Paste the text or a link to it."));
     validate_refund_schedule(terms);
     terms.refunds = validate_markdown(terms.refunds, "refunds", max_document_length);
     if (terms.refunds.empty() && terms.refund_tier_days.empty())
-        throw validation_error("refunds", say("Add a refund policy: a refund schedule, text or a link."));
+        throw validation_error("refunds", msg("Add a refund policy: a refund schedule, text or a link."));
     terms.privacy = validate_markdown(terms.privacy, "privacy", max_document_length);
     if (terms.privacy.empty())
-        throw validation_error("privacy", say("Paste the text or a link to it."));
+        throw validation_error("privacy", msg("Paste the text or a link to it."));
     return terms;
 }
 
@@ -89,9 +89,9 @@ std::optional<std::int64_t> seller_terms::refund_percent(base::time_point::durat
 }
 
 std::optional<seller_terms> find_seller_terms(
-    db::transaction& tx, const base::uuid& seller_id, std::optional<base::time_point> at)
+    db::transaction& tx, const base::uuid& seller_id, std::optional<base::time_point> as_of)
 {
-    return db::read_first<seller_terms>(tx.exec(select_terms, seller_id, at));
+    return db::read_first<seller_terms>(tx.exec(select_terms, seller_id, as_of));
 }
 
 void save_seller_terms(
@@ -100,7 +100,7 @@ void save_seller_terms(
     const auto terms = validate_terms(std::move(params));
     if (db::get<std::int64_t>(tx.exec(count_terms, seller_id)[0], "n") >= max_terms_updates_per_day)
         throw site::limit_reached("offer",
-            {std::string(say("You can update your terms up to {max} times per day. Try again tomorrow.")),
+            {std::string(msg("You can update your terms up to {max} times per day. Try again tomorrow.")),
                 {{"max", std::to_string(max_terms_updates_per_day)}}});
     tx.exec(insert_terms, seller_id, terms.kind, terms.legal_name, terms.tax_number, terms.offer,
         terms.refunds, terms.privacy, terms.refund_tier_days, terms.refund_tier_percents);

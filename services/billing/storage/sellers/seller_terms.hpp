@@ -30,9 +30,9 @@ struct seller_terms
     std::optional<std::int64_t> refund_percent(base::time_point::duration after) const;
 };
 
-// The terms that held at `at` or, if the seller had none yet, the first ones. Without `at`: today's terms.
+// The terms that held at `as_of` or, if the seller had none yet, the first ones. Without `as_of`: today's terms.
 std::optional<seller_terms> find_seller_terms(
-    db::transaction& tx, const base::uuid& seller_id, std::optional<base::time_point> at = {});
+    db::transaction& tx, const base::uuid& seller_id, std::optional<base::time_point> as_of = {});
 
 // Throws `request_error` naming "kind", "legal_name", "tax_number", "offer", "scale", "refunds" or "privacy".
 void save_seller_terms(

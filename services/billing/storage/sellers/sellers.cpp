@@ -18,7 +18,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // A row for each course, or one without a course if all have been transferred.
 constexpr db::statement select_sellers{"billing.select_sellers", R"(
@@ -75,12 +75,12 @@ std::vector<seller> read_sellers(const pqxx::result& rows)
     return out;
 }
 
-bool can_view_seller(const site::staff_rights& may, const seller& shop)
+bool can_view_seller(const site::staff_rights& rights, const seller& shop)
 {
     if (shop.courses.empty())
-        return may.sees_all;
+        return rights.sees_all;
     return std::ranges::all_of(
-        shop.courses, [&](const sold_course& course) { return may.can_view(course.course_id); });
+        shop.courses, [&](const sold_course& course) { return rights.can_view(course.course_id); });
 }
 
 nlohmann::json seller_audit_json(const seller& shop)
@@ -91,23 +91,23 @@ nlohmann::json seller_audit_json(const seller& shop)
     return {{"name", shop.name}, {"contact", shop.contact}, {"courses", courses}};
 }
 
-seller save_seller(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id,
+seller save_seller(db::transaction& tx, const site::staff_rights& rights, const base::uuid& seller_id,
     const seller_input& params)
 {
     const auto name = validate_form_line(params.name, "name", 100);
     if (name.empty())
-        throw validation_error("name", say("Enter a seller name."));
+        throw validation_error("name", msg("Enter a seller name."));
     const auto contact = validate_form_line(params.contact, "contact", 200);
     if (contact.empty())
         throw validation_error(
-            "contact", say("Enter a support contact: an email address, phone number or Telegram username."));
+            "contact", msg("Enter a support contact: an email address, phone number or Telegram username."));
     for (const auto id : params.courses)
-        site::require_can_edit(may, id, "courses");
+        site::require_can_edit(rights, id, "courses");
     tx.exec(upsert_seller, seller_id, name, contact);
     if (tx.exec(insert_sold_courses, params.courses, seller_id).affected_rows() !=
         static_cast<pqxx::result::size_type>(params.courses.size()))
         throw validation_error(
-            "courses", say("One of these courses already has a seller or is not connected."));
+            "courses", msg("One of these courses already has a seller or is not connected."));
     return *find_seller(tx, seller_id);
 }
 
@@ -119,36 +119,36 @@ std::optional<seller> find_seller(db::transaction& tx, const base::uuid& seller_
     return found.empty() ? std::nullopt : std::optional(std::move(found[0]));
 }
 
-std::vector<seller> list_sellers(db::transaction& tx, const site::staff_rights& may)
+std::vector<seller> list_sellers(db::transaction& tx, const site::staff_rights& rights)
 {
     auto out = read_sellers(tx.exec(select_sellers, nullptr));
-    std::erase_if(out, [&](const seller& shop) { return !can_view_seller(may, shop); });
+    std::erase_if(out, [&](const seller& shop) { return !can_view_seller(rights, shop); });
     return out;
 }
 
-seller load_visible_seller(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id)
+seller load_visible_seller(db::transaction& tx, const site::staff_rights& rights, const base::uuid& seller_id)
 {
     auto found = find_seller(tx, seller_id);
-    if (!found || !can_view_seller(may, *found))
+    if (!found || !can_view_seller(rights, *found))
         throw site::not_found("Seller not found.", "seller");
     return std::move(*found);
 }
 
-seller load_managed_seller(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id)
+seller load_managed_seller(db::transaction& tx, const site::staff_rights& rights, const base::uuid& seller_id)
 {
-    auto found = load_visible_seller(tx, may, seller_id);
-    const auto is_own = [&](const sold_course& course) { return may.can_edit(course.course_id); };
-    if (found.courses.empty() ? !may.changes_all : !std::ranges::all_of(found.courses, is_own))
+    auto found = load_visible_seller(tx, rights, seller_id);
+    const auto is_own = [&](const sold_course& course) { return rights.can_edit(course.course_id); };
+    if (found.courses.empty() ? !rights.changes_all : !std::ranges::all_of(found.courses, is_own))
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "You have read-only access to this shop.", "seller");
     return found;
 }
 
-std::vector<sold_course> list_sellable_courses(db::transaction& tx, const site::staff_rights& may)
+std::vector<sold_course> list_sellable_courses(db::transaction& tx, const site::staff_rights& rights)
 {
     std::vector<sold_course> out;
     for (const auto& r : tx.exec(select_unsold_courses))
-        if (const auto id = db::get<std::int64_t>(r, "course_id"); may.can_edit(id))
+        if (const auto id = db::get<std::int64_t>(r, "course_id"); rights.can_edit(id))
             out.push_back({id, db::get<std::string>(r, "title")});
     return out;
 }
@@ -159,41 +159,41 @@ std::optional<std::string> find_school_name(db::transaction& tx)
 }
 
 seller add_seller(
-    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const seller_input& params)
+    db::transaction& tx, const site::actor& by, const site::staff_rights& rights, const seller_input& params)
 {
     if (params.courses.empty())
-        throw validation_error("courses", say("Select the courses you want to sell."));
-    auto out = save_seller(tx, may, base::new_uuid(), params);
+        throw validation_error("courses", msg("Select the courses you want to sell."));
+    auto out = save_seller(tx, rights, base::new_uuid(), params);
     site::write_audit(tx, "billing", by, "seller.create", seller_audit_target(tx, out.seller_id, "seller"),
         nullptr, seller_audit_json(out));
     return out;
 }
 
-seller update_seller(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
+seller update_seller(db::transaction& tx, const site::actor& by, const site::staff_rights& rights,
     const base::uuid& seller_id, const seller_input& params)
 {
-    const auto before = load_managed_seller(tx, may, seller_id);
-    auto out = save_seller(tx, may, seller_id, params);
+    const auto before = load_managed_seller(tx, rights, seller_id);
+    auto out = save_seller(tx, rights, seller_id, params);
     site::write_audit(tx, "billing", by, "seller.change", seller_audit_target(tx, seller_id, "seller"),
         seller_audit_json(before), seller_audit_json(out));
     return out;
 }
 
-void set_course_paywall(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
-    std::int64_t course_id, bool yes, const std::vector<std::int64_t>& free_lessons)
+void set_course_paywall(db::transaction& tx, const site::actor& by, const site::staff_rights& rights,
+    std::int64_t course_id, bool requires_purchase, const std::vector<std::int64_t>& free_lessons)
 {
-    site::require_can_edit(may, course_id);
+    site::require_can_edit(rights, course_id);
     const auto found = tx.exec(select_seller_of_course, course_id);
     if (found.empty())
         throw site::not_found("This course has no seller.", "course");
-    const auto before = load_managed_seller(tx, may, db::get<base::uuid>(found[0], "seller_id"));
-    const auto changed = tx.exec(update_for_buyers, course_id, yes, free_lessons);
+    const auto before = load_managed_seller(tx, rights, db::get<base::uuid>(found[0], "seller_id"));
+    const auto changed = tx.exec(update_for_buyers, course_id, requires_purchase, free_lessons);
     if (changed.empty())
         return;
     const auto& was = *std::ranges::find(before.courses, course_id, &sold_course::course_id);
     site::write_audit(tx, "billing", by, "course.require_purchase", "course/" + std::to_string(course_id),
         {{"for_buyers", was.purchase_required_since.has_value()}, {"free_lessons", was.free_lessons}},
-        {{"for_buyers", yes},
+        {{"for_buyers", requires_purchase},
             {"free_lessons", db::get<std::vector<std::int64_t>>(changed[0], "free_lessons")}});
     events::access_rule_changed event;
     event.course_id = event.scope_id = course_id;

@@ -35,14 +35,16 @@ struct seller
 std::optional<seller> find_seller(db::transaction& tx, const base::uuid& seller_id);
 
 // The sellers of which the staff member sees every course; the oldest first.
-std::vector<seller> list_sellers(db::transaction& tx, const site::staff_rights& may);
+std::vector<seller> list_sellers(db::transaction& tx, const site::staff_rights& rights);
 // Both throw `request_error` (not_found) for a seller that the staff member may not see. load_managed_seller also
 // throws forbidden if the staff member has read-only access.
-seller load_visible_seller(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id);
-seller load_managed_seller(db::transaction& tx, const site::staff_rights& may, const base::uuid& seller_id);
+seller load_visible_seller(
+    db::transaction& tx, const site::staff_rights& rights, const base::uuid& seller_id);
+seller load_managed_seller(
+    db::transaction& tx, const site::staff_rights& rights, const base::uuid& seller_id);
 
 // Courses that the staff member may change and that have no seller yet.
-std::vector<sold_course> list_sellable_courses(db::transaction& tx, const site::staff_rights& may);
+std::vector<sold_course> list_sellable_courses(db::transaction& tx, const site::staff_rights& rights);
 
 // The default for a new seller's name; nothing if the school has set none.
 std::optional<std::string> find_school_name(db::transaction& tx);
@@ -55,14 +57,14 @@ struct seller_input
 };
 // Throws `request_error` naming "name", "contact" or "courses".
 seller add_seller(
-    db::transaction& tx, const site::actor& by, const site::staff_rights& may, const seller_input& params);
+    db::transaction& tx, const site::actor& by, const site::staff_rights& rights, const seller_input& params);
 // Changes the name and the contact, and adds `params.courses` to the seller's courses.
-seller update_seller(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
+seller update_seller(db::transaction& tx, const site::actor& by, const site::staff_rights& rights,
     const base::uuid& seller_id, const seller_input& params);
 
-// `yes`: students who join from now on must buy the course, except for the free lessons. Otherwise nobody has
+// `requires_purchase`: students who join from now on must buy the course, except for the free lessons. Otherwise nobody has
 // to buy it any more. Students who have already joined keep their access. Publishes access_rule_changed.
-void set_course_paywall(db::transaction& tx, const site::actor& by, const site::staff_rights& may,
-    std::int64_t course_id, bool yes, const std::vector<std::int64_t>& free_lessons);
+void set_course_paywall(db::transaction& tx, const site::actor& by, const site::staff_rights& rights,
+    std::int64_t course_id, bool requires_purchase, const std::vector<std::int64_t>& free_lessons);
 
 } // namespace coursegate::billing

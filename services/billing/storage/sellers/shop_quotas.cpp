@@ -8,7 +8,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::int64_t max_products = 1000;
 constexpr std::int64_t max_codes = 20'000;
@@ -30,9 +30,9 @@ constexpr db::statement count_payments{
     "billing.count_payments", "select count(*) as n from billing.payments where order_id = $1"};
 
 void require_below_quota(
-    std::int64_t limit, const pqxx::result& counted, const char* field, std::string_view advice)
+    std::int64_t limit, const pqxx::result& count_result, const char* field, std::string_view advice)
 {
-    if (db::get<std::int64_t>(counted[0], "n") >= limit)
+    if (db::get<std::int64_t>(count_result[0], "n") >= limit)
         throw site::limit_reached(field, {std::string(advice), {{"max", std::to_string(limit)}}});
 }
 
@@ -41,25 +41,25 @@ void require_below_quota(
 void check_product_quota(db::transaction& tx, const base::uuid& seller_id)
 {
     require_below_quota(max_products, tx.exec(count_products, seller_id), "title",
-        say("You can have up to {max} products. Edit one you no longer sell."));
+        msg("You can have up to {max} products. Edit one you no longer sell."));
 }
 
 void check_promo_code_quota(db::transaction& tx, const base::uuid& seller_id)
 {
     require_below_quota(max_codes, tx.exec(count_codes, seller_id), "code",
-        say("You can have up to {max} promo codes. Edit one you no longer need."));
+        msg("You can have up to {max} promo codes. Edit one you no longer need."));
 }
 
 void check_gift_quota(db::transaction& tx, const base::uuid& product_id)
 {
     require_below_quota(max_gifts_per_day, tx.exec(count_gifts, product_id), "email",
-        say("You can send up to {max} gifts per day. Try again tomorrow, or share a 100% promo code."));
+        msg("You can send up to {max} gifts per day. Try again tomorrow, or share a 100% promo code."));
 }
 
 void check_payment_quota(db::transaction& tx, const base::uuid& order_id)
 {
     require_below_quota(max_payments, tx.exec(count_payments, order_id), "payment_method",
-        say("This order has reached the limit of {max} payment attempts. Place a new order."));
+        msg("This order has reached the limit of {max} payment attempts. Place a new order."));
 }
 
 } // namespace coursegate::billing

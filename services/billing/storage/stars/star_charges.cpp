@@ -155,7 +155,7 @@ std::vector<star_charge> list_star_charges(
     return out;
 }
 
-void record_star_charge(db::transaction& tx, const events::stars_paid& event, const events::cause& because)
+void record_star_charge(db::transaction& tx, const events::stars_paid& event, const events::cause& cause)
 {
     const auto found = tx.exec(select_invoiced, event.payment_id, event.charge_id);
     if (found.empty())
@@ -173,9 +173,9 @@ void record_star_charge(db::transaction& tx, const events::stars_paid& event, co
         charge.saved_method = event.charge_id;
     if (const auto subscription_id = db::get_optional<base::uuid>(row, "subscription_id");
         subscription_id && is_renewal)
-        credit_provider_renewal(tx, *subscription_id, charge, because);
+        credit_provider_renewal(tx, *subscription_id, charge, cause);
     else
-        credit_untracked_payment(tx, charge, because);
+        credit_untracked_payment(tx, charge, cause);
 }
 
 void record_unknown_star_charges(db::transaction& tx, const provider_account& account)

@@ -57,7 +57,7 @@ std::vector<star_charge> list_star_charges(
 
 // An invoice's first charge pays the invoice's payment. A further charge renews the invoice's subscription,
 // or else is credited to the same order. Idempotent.
-void record_star_charge(db::transaction& tx, const events::stars_paid& event, const events::cause& because);
+void record_star_charge(db::transaction& tx, const events::stars_paid& event, const events::cause& cause);
 // Makes the payment and its refunds due, because the bot has an update on the invoice or on a refund. Cancels
 // the invoice's subscription if the buyer has done so in Telegram.
 void schedule_stars_poll(db::transaction& tx, const base::uuid& payment_id);

@@ -15,7 +15,7 @@ BOOST_DESCRIBE_STRUCT(waitlist_status, (), (people, max_quantity, free_pieces, o
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int max_waitlist_size = 1000;
 constexpr int max_waitlists_per_user = 20;
@@ -97,27 +97,27 @@ void require_orderable(db::transaction& tx, const waitlist_input& params)
         return;
     if (refusal == order_error::quantity_too_large)
         throw validation_error(
-            "quantity", say("This exceeds the seat limit per person. Select fewer seats."));
+            "quantity", msg("This exceeds the seat limit per person. Select fewer seats."));
     if (refusal == order_error::bought_already)
-        throw waitlist_error("bought_already", say("You already own this."));
-    throw waitlist_error("not_on_sale", say("This product is no longer on sale."));
+        throw waitlist_error("bought_already", msg("You already own this."));
+    throw waitlist_error("not_on_sale", msg("This product is no longer on sale."));
 }
 
 void require_within_waitlist_limits(db::transaction& tx, const waitlist_input& params)
 {
-    if (is_hoarding_seats(tx, params.product_id, params.user_id, params.quantity))
+    if (has_held_unpaid_seats_too_long(tx, params.product_id, params.user_id, params.quantity))
         throw waitlist_error("held_too_long",
-            say("These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller."));
+            msg("These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller."));
     tx.exec(lock_waitlist, params.product_id);
     const auto others = tx.exec(count_other_entries, params.product_id, params.user_id);
     if (db::get<int>(others[0], "has_product_sources") >= max_waitlist_size)
-        throw waitlist_error("waitlist_full", say("The waitlist is full. Try again later."));
+        throw waitlist_error("waitlist_full", msg("The waitlist is full. Try again later."));
     if (db::get<bool>(others[0], "has_alias"))
         throw waitlist_error("too_many_waitlists",
-            say("You are already on this waitlist with another form of your email address."));
+            msg("You are already on this waitlist with another form of your email address."));
     if (db::get<int>(others[0], "of_person") >= max_waitlists_per_user)
         throw waitlist_error(
-            "too_many_waitlists", say("You are on 20 waitlists. Leave one of them under “Purchases” first."));
+            "too_many_waitlists", msg("You are on 20 waitlists. Leave one of them under “Purchases” first."));
 }
 
 } // namespace
@@ -145,9 +145,9 @@ void join_waitlist(db::transaction& tx, const waitlist_input& params)
     if (status.entry && status.entry->quantity == params.quantity)
         return;
     if (status.open_order_id)
-        throw waitlist_error("has_order", say("You already have seats reserved in an unpaid order."));
+        throw waitlist_error("has_order", msg("You already have seats reserved in an unpaid order."));
     if (params.quantity <= status.free_pieces)
-        throw waitlist_error("not_sold_out", say("Enough seats are available. You can order them now."));
+        throw waitlist_error("not_sold_out", msg("Enough seats are available. You can order them now."));
     require_within_waitlist_limits(tx, params);
     tx.exec(upsert_entry, params.product_id, params.user_id, params.quantity, to_string(params.currency),
         params.tracking_tag, params.network);

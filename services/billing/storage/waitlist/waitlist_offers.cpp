@@ -13,7 +13,7 @@
 namespace coursegate::billing {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int max_missed_offers = 2; // else a person who never responds would hold a seat forever
 
@@ -71,13 +71,14 @@ constexpr db::statement select_ended_offer{"billing.select_ended_offer", R"(
 constexpr db::statement select_offer_zone{
     "billing.select_offer_zone", "select billing.product_time_zone($1) as zone"};
 
-// `row` has the columns of billing.waitlist_entries, `title` and `course_id`. `what` happens once for each waitlist position.
+// `row` has the columns of billing.waitlist_entries, `title` and `course_id`. `key_suffix` happens once for each waitlist position.
 events::notification_requested waitlist_notification(
-    const pqxx::row& row, const std::string& what, std::string_view heading, std::string_view text)
+    const pqxx::row& row, const std::string& key_suffix, std::string_view heading, std::string_view text)
 {
     const auto product = base::to_string(db::get<base::uuid>(row, "product_id"));
     events::notification_requested notification(events::sender::reply(), db::get<base::uuid>(row, "user_id"),
-        "waiting/" + product + "/" + base::to_iso8601(db::get<base::time_point>(row, "since")) + "/" + what,
+        "waiting/" + product + "/" + base::to_iso8601(db::get<base::time_point>(row, "since")) + "/" +
+            key_suffix,
         heading, text,
         {{"title", title_with_quantity(db::get<std::string>(row, "title"), db::get<int>(row, "quantity"))}});
     notification.course_id = db::get_optional<std::int64_t>(row, "course_id");
@@ -89,8 +90,8 @@ void remove_from_waitlist(db::transaction& tx, const pqxx::row& row, std::string
 {
     const auto product_id = db::get<base::uuid>(row, "product_id");
     tx.exec(delete_dropped_entry, product_id, db::get<base::uuid>(row, "user_id"));
-    auto n = waitlist_notification(row, "dropped", say("You were removed from the waitlist"), why);
-    n.set_link("/shop/" + base::to_string(product_id), say("Check availability"));
+    auto n = waitlist_notification(row, "dropped", msg("You were removed from the waitlist"), why);
+    n.set_link("/shop/" + base::to_string(product_id), msg("Check availability"));
     outbox::add(tx, service, n);
 }
 
@@ -100,15 +101,15 @@ bool requeue_lapsed_offers(db::transaction& tx)
     for (const auto& row : lapsed) {
         if (db::get<int>(row, "expired_offer_count") >= max_missed_offers) {
             remove_from_waitlist(
-                tx, row, say("We offered you a seat for “{title}” twice, and both offers expired."));
+                tx, row, msg("We offered you a seat for “{title}” twice, and both offers expired."));
             continue;
         }
-        auto notification = waitlist_notification(row, "lapsed", say("Your waitlist offer has expired"),
-            say("You were moved to the end of the waitlist for “{title}”. You will get one more offer when "
+        auto notification = waitlist_notification(row, "lapsed", msg("Your waitlist offer has expired"),
+            msg("You were moved to the end of the waitlist for “{title}”. You will get one more offer when "
                 "it is your turn."));
         notification.set_link(
             "/shop/" + base::to_string(db::get<base::uuid>(row, "product_id")) + "/waitlist",
-            say("View waitlist"));
+            msg("View waitlist"));
         outbox::add(tx, service, notification);
     }
     return !lapsed.empty();
@@ -116,25 +117,25 @@ bool requeue_lapsed_offers(db::transaction& tx)
 
 void notify_seat_offer(db::transaction& tx, const pqxx::row& row, const order& order, base::time_point until)
 {
-    auto notification = waitlist_notification(row, "offered", say("A seat is available for you: “{title}”"),
+    auto notification = waitlist_notification(row, "offered", msg("A seat is available for you: “{title}”"),
         order.total.parts == 0
-            ? say("Your seat is reserved until {until}. Confirm it, or decline to pass it to the next person.")
-            : say("Your order is reserved until {until}. Pay for it, or decline to pass it to the next "
+            ? msg("Your seat is reserved until {until}. Confirm it, or decline to pass it to the next person.")
+            : msg("Your order is reserved until {until}. Pay for it, or decline to pass it to the next "
                   "person."));
     notification.times = {{"until", until}};
     notification.time_zone =
         db::get_optional<std::string>(tx.exec(select_offer_zone, order.product_id)[0], "zone");
     notification.until = until;
     notification.urgent = true;
-    notification.set_link("/purchases/" + base::to_string(order.order_id), say("View order"));
+    notification.set_link("/purchases/" + base::to_string(order.order_id), msg("View order"));
     outbox::add(tx, service, notification);
 }
 
 void notify_waitlist_closed(db::transaction& tx, const pqxx::row& row)
 {
     outbox::add(tx, service,
-        waitlist_notification(row, "ended", say("The waitlist is closed"),
-            say("Sales for “{title}” have ended. We are sorry we could not offer you a seat.")));
+        waitlist_notification(row, "ended", msg("The waitlist is closed"),
+            msg("Sales for “{title}” have ended. We are sorry we could not offer you a seat.")));
 }
 
 // An entry that can't become an order is dropped, because its seats would be kept from everybody else.
@@ -168,7 +169,7 @@ bool offer_next_seat(db::transaction& tx)
         return true;
     }
     if (placed.refusal) {
-        remove_from_waitlist(tx, row, say("“{title}” is no longer available to you, or you already own it."));
+        remove_from_waitlist(tx, row, msg("“{title}” is no longer available to you, or you already own it."));
         return true;
     }
     const auto until = db::get<base::time_point>(row, "until");

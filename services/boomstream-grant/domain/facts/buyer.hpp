@@ -52,11 +52,11 @@ inline void add_buyer(buyer_map& buyers, buyer added)
 {
     if (added.state == buyer_state::gone)
         return;
-    auto& of_scope = buyers[{added.subscription_code, added.scope}];
+    auto& same_scope = buyers[{added.subscription_code, added.scope}];
     if (added.state == buyer_state::closing)
-        of_scope.closing.push_back(std::move(added));
+        same_scope.closing.push_back(std::move(added));
     else
-        (added.state == buyer_state::live ? of_scope.live : of_scope.incoming) = std::move(added);
+        (added.state == buyer_state::live ? same_scope.live : same_scope.incoming) = std::move(added);
 }
 
 } // namespace coursegate::boomstream_grant

@@ -30,7 +30,7 @@ struct enrollment
     base::time_point seen_at{};
     bool in_first_sweep = false;
     bool has_left = false;
-    bool teaches = false; // staff of the course on Stepik
+    bool is_teacher = false; // staff of the course on Stepik
 };
 
 // What a student has done, bought and been given in one course.

@@ -10,7 +10,7 @@ using courses::unlock_conditions;
 
 // A lesson that Stepik no longer lists may still have videos, grants or unlocks.
 std::vector<unlock_conditions> list_all_lessons(
-    const plan_facts& facts, const course_settings& course, const courses::held_lessons& held)
+    const plan_facts& facts, const course_settings& course, const courses::held_lessons& held_lessons)
 {
     std::set<std::int64_t> unlisted;
     for (const auto& [key, existing] : facts.current_grants)
@@ -18,7 +18,7 @@ std::vector<unlock_conditions> list_all_lessons(
             unlisted.insert(existing.lesson_id);
     for (const auto lesson_id : course.media | std::views::keys)
         unlisted.insert(lesson_id);
-    for (const auto lesson_id : held | std::views::keys)
+    for (const auto lesson_id : held_lessons | std::views::keys)
         unlisted.insert(lesson_id);
     for (const auto& listed : course.conditions)
         unlisted.erase(listed.lesson_id);
@@ -36,7 +36,7 @@ std::vector<unlock_conditions> list_all_lessons(
 }
 
 courses::student_status verdict_input(const plan_facts& facts, std::int64_t course_id,
-    const std::vector<unlock_conditions>& lessons, const courses::held_lessons& held)
+    const std::vector<unlock_conditions>& lessons, const courses::held_lessons& held_lessons)
 {
     const auto& progress = facts.student.progress_in(course_id);
     courses::student_status student;
@@ -47,7 +47,7 @@ courses::student_status verdict_input(const plan_facts& facts, std::int64_t cour
     student.is_closed = progress.closed_at.has_value();
     if (progress.enrolled) {
         student.has_left = progress.enrolled->has_left;
-        student.teaches = progress.enrolled->teaches;
+        student.teaches = progress.enrolled->is_teacher;
         if (!student.teaches)
             student.joined_at = progress.enrolled->joined_at;
     }
@@ -57,13 +57,13 @@ courses::student_status verdict_input(const plan_facts& facts, std::int64_t cour
         status.in_review = progress.in_review_since.contains(lesson.lesson_id);
         status.confirmed = std::ranges::any_of(
             grants_of(facts.current_grants, {course_id, lesson.lesson_id}), &grant::is_confirmed);
-        courses::apply_history(held, lesson.lesson_id, status);
+        courses::apply_history(held_lessons, lesson.lesson_id, status);
     }
     return student;
 }
 
 // A lesson that has waited for its module is new on that day, and the wait is no delay of ours.
-access_origin once_begun(const unlock_conditions& lesson, const access_origin& origin)
+access_origin delay_to_lesson_start(const unlock_conditions& lesson, const access_origin& origin)
 {
     return lesson.begins_at > origin.since ? access_origin{origin.cause, *lesson.begins_at} : origin;
 }
@@ -103,9 +103,10 @@ access_origin origin_of_basis(const student_record& student, const lesson_decisi
     case reason::always:
         return {always, student.account.linked_at};
     case reason::enrolled:
-        return once_begun(conditions, {on_enrollment, enrolled->seen_at, enrolled->in_first_sweep});
+        return delay_to_lesson_start(
+            conditions, {on_enrollment, enrolled->seen_at, enrolled->in_first_sweep});
     case reason::with_previous:
-        return once_begun(
+        return delay_to_lesson_start(
             conditions, {with_previous, previous.since, previous.in_first_sweep, previous.passed});
     case reason::days_passed: {
         const auto day = courses::add_days(enrolled->joined_at, conditions.days);
@@ -124,14 +125,14 @@ access_origin origin_of_basis(const student_record& student, const lesson_decisi
 
 // For a lesson whose basis needs an entitlement.
 access_origin with_entitlement(
-    access_origin origin, const courses::entitlement& entitlement, const courses::held_lesson& held)
+    access_origin origin, const courses::entitlement& entitlement, const courses::held_lesson& held_lesson)
 {
-    if (held.decision) // a manual grant outlasts the entitlement
-        return {grant_cause::manual, held.decision->requested_at};
+    if (held_lesson.decision) // a manual grant outlasts the entitlement
+        return {grant_cause::manual, held_lesson.decision->requested_at};
     if (entitlement.since > origin.since)
         origin = {origin.cause, entitlement.since};
-    const bool is_held_permanently = std::ranges::any_of(
-        held.unlocks, [](const courses::unlock& unlock) { return unlock.is_sent && unlock.is_permanent(); });
+    const bool is_held_permanently = std::ranges::any_of(held_lesson.unlocks,
+        [](const courses::unlock& unlock) { return unlock.is_sent && unlock.is_permanent(); });
     if (!is_held_permanently)
         origin.entitled_by = entitlement.source == canary_source ? entitlement.source : entitlement.slice;
     return origin;
@@ -149,18 +150,19 @@ bool is_undeliverable(const course_settings& course, const lesson_decision& less
     });
 }
 
-void decide_course(const plan_facts& facts, const course_settings& course, const courses::held_lessons& held,
-    lesson_decisions& decided)
+void decide_course(const plan_facts& facts, const course_settings& course,
+    const courses::held_lessons& held_lessons, lesson_decisions& decisions)
 {
-    const auto conditions = list_all_lessons(facts, course, held);
-    const auto student = verdict_input(facts, course.id, conditions, held);
+    const auto conditions = list_all_lessons(facts, course, held_lessons);
+    const auto student = verdict_input(facts, course.id, conditions, held_lessons);
     const auto verdicts = evaluate_access(course, conditions, student, facts.now);
-    const auto first = decided.size();
+    const auto first = decisions.size();
     for (std::size_t i = 0; i < verdicts.size(); ++i) {
         const auto& verdict = verdicts[i];
         const auto lesson_id = conditions[i].lesson_id;
-        lesson_decision lesson{{course.id, lesson_id}, value_or_empty(held, lesson_id), verdict, {}, {}};
-        const auto* previous = verdict.previous ? &decided[first + *verdict.previous] : nullptr;
+        lesson_decision lesson{
+            {course.id, lesson_id}, value_or_empty(held_lessons, lesson_id), verdict, {}, {}};
+        const auto* previous = verdict.previous ? &decisions[first + *verdict.previous] : nullptr;
         const auto* entitlement = verdict.entitlement ? &student.entitlements[*verdict.entitlement] : nullptr;
 
         if (verdict.basis)
@@ -179,18 +181,18 @@ void decide_course(const plan_facts& facts, const course_settings& course, const
             std::tie(details.by, details.because) = std::tie(request->actor, request->reason);
         lesson.published = {verdict.open, std::string(to_string(verdict.reason)),
             describe_decision(verdict.reason, details), is_undeliverable(course, lesson)};
-        decided.push_back(std::move(lesson));
+        decisions.push_back(std::move(lesson));
     }
 }
 
 } // namespace
 
-lesson_decisions decide_lessons(const plan_facts& facts, const held_lessons_by_course& held)
+lesson_decisions decide_lessons(const plan_facts& facts, const held_lessons_by_course& held_lessons)
 {
-    lesson_decisions decided;
+    lesson_decisions decisions;
     for (const auto& [course_id, course] : facts.courses)
-        decide_course(facts, *course, value_or_empty(held, course_id), decided);
-    return decided;
+        decide_course(facts, *course, value_or_empty(held_lessons, course_id), decisions);
+    return decisions;
 }
 
 const lesson_decision* find_decision(const lesson_decisions& lessons, const lesson_key& key)
@@ -211,11 +213,12 @@ std::vector<subscription_videos> videos_to_deliver(
             continue;
         if (course.type_of(*subscription) == subscription_type::unknown)
             return {}; // a wrong guess would confirm videos that do not play
-        const auto known = std::ranges::find(deliveries, *subscription, &subscription_videos::subscription);
-        if (known == deliveries.end())
+        const auto delivery =
+            std::ranges::find(deliveries, *subscription, &subscription_videos::subscription);
+        if (delivery == deliveries.end())
             deliveries.push_back({*subscription, {part.boom_media}});
         else
-            known->videos.push_back(part.boom_media);
+            delivery->videos.push_back(part.boom_media);
     }
     return deliveries;
 }

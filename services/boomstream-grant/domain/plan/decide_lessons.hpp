@@ -34,7 +34,7 @@ struct lesson_decision
 using lesson_decisions = std::vector<lesson_decision>;
 using held_lessons_by_course = std::map<std::int64_t, courses::held_lessons>;
 
-lesson_decisions decide_lessons(const plan_facts& facts, const held_lessons_by_course& held);
+lesson_decisions decide_lessons(const plan_facts& facts, const held_lessons_by_course& held_lessons);
 
 // Null if no course of the student has ever had the lesson.
 const lesson_decision* find_decision(const lesson_decisions& lessons, const lesson_key& key);

@@ -51,6 +51,7 @@ struct buyer_changes
     }
 };
 
-buyer_changes diff_buyers(const plan_facts& facts, const wanted_buyer_map& wanted, const id_source& new_id);
+buyer_changes diff_buyers(
+    const plan_facts& facts, const wanted_buyer_map& wanted_buyers, const id_source& new_id);
 
 } // namespace coursegate::boomstream_grant

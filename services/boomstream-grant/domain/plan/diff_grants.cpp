@@ -21,11 +21,11 @@ void save_row(const grant* stored, grant row, grant_changes& changes)
 }
 
 // A grant loses the scopes whose buyers it may not use.
-grant with_usable_scopes(const wanted_grant& wanted, const wanted_buyer_map& buyers)
+grant with_usable_scopes(const wanted_grant& wanted_grant, const wanted_buyer_map& buyers)
 {
-    auto row = wanted.row;
+    auto row = wanted_grant.row;
     std::erase_if(row.scopes, [&](const std::string& scope) {
-        return std::ranges::count(buyers.at({row.subscription_code, scope}).users, &wanted) == 0;
+        return std::ranges::count(buyers.at({row.subscription_code, scope}).users, &wanted_grant) == 0;
     });
     return row;
 }

@@ -8,7 +8,7 @@ namespace {
 using courses::unlock;
 
 // Whether `recorded` keeps the lesson in every case in which `earned` would.
-bool makes_needless(const unlock& recorded, const unlock& earned)
+bool subsumes(const unlock& recorded, const unlock& earned)
 {
     if (recorded.stepik_user_id != earned.stepik_user_id || recorded.request_id != earned.request_id)
         return false;
@@ -22,8 +22,8 @@ bool is_lesson_sent(const lesson_decision& lesson, const grant_map& grants)
 {
     return std::ranges::any_of(grants_of(grants, lesson.key),
                [](const grant& row) { return row.is_active() && !row.awaits_call(); }) ||
-           std::ranges::any_of(
-               lesson.held.unlocks, [](const unlock& held) { return held.is_sent && held.is_permanent(); });
+           std::ranges::any_of(lesson.held.unlocks,
+               [](const unlock& held_unlock) { return held_unlock.is_sent && held_unlock.is_permanent(); });
 }
 
 // Adds the unlocks that the lesson lacks, and returns the ids of the recorded ones that are still earned.
@@ -33,9 +33,9 @@ std::set<std::int64_t> record_earned(const lesson_decision& lesson, bool is_sent
     for (auto earned : lesson.verdict.earned) {
         earned.is_sent = is_sent;
         // An unsent unlock stays only as it is earned now.
-        const auto recorded = std::ranges::find_if(lesson.held.unlocks, [&](const unlock& held) {
-            return makes_needless(held, earned) &&
-                   (held.is_sent || (!is_sent && makes_needless(earned, held)));
+        const auto recorded = std::ranges::find_if(lesson.held.unlocks, [&](const unlock& held_unlock) {
+            return subsumes(held_unlock, earned) &&
+                   (held_unlock.is_sent || (!is_sent && subsumes(earned, held_unlock)));
         });
         if (recorded == lesson.held.unlocks.end())
             changes.added.push_back({lesson.key.course_id, std::move(earned)});
@@ -53,9 +53,9 @@ unlock_changes diff_unlocks(
     unlock_changes changes;
     std::set<std::int64_t> counted, still_earned;
     for (const auto& lesson : lessons) {
-        for (const auto& held : lesson.held.unlocks)
-            if (held.is_sent)
-                counted.insert(held.id);
+        for (const auto& held_unlock : lesson.held.unlocks)
+            if (held_unlock.is_sent)
+                counted.insert(held_unlock.id);
         if (!videos_to_deliver(*facts.courses.at(lesson.key.course_id), lesson).empty())
             still_earned.merge(record_earned(lesson, is_lesson_sent(lesson, grants_after), changes));
     }

@@ -11,7 +11,7 @@ namespace coursegate::boomstream_grant {
 struct new_unlock
 {
     std::int64_t course_id = 0;
-    courses::unlock earned;
+    courses::unlock unlock;
 };
 
 struct unlock_changes

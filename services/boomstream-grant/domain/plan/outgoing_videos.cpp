@@ -23,9 +23,9 @@ bool awaits_replacement(
     const plan_facts& facts, const grant& existing, const std::string& video, const courses::media_part& part)
 {
     // Once a grant names both videos, the old one also stays while its lost buyer is being added again.
-    const bool names_both = existing.is_confirmed() && existing.has_video(part.boom_media) &&
-                            (existing.has_scope(video) || existing.has_scope(whole_group));
-    return (existing.plays_video(video) || names_both) &&
+    const bool has_both_videos = existing.is_confirmed() && existing.has_video(part.boom_media) &&
+                                 (existing.has_scope(video) || existing.has_scope(whole_group));
+    return (existing.plays_video(video) || has_both_videos) &&
            (!part.was_ready || !plays_in_its_lesson(facts, existing.course_id, part));
 }
 
@@ -56,11 +56,11 @@ std::string scope_of_video(const grant& existing, const std::string& video)
 } // namespace
 
 bool keep_outgoing_videos(
-    const plan_facts& facts, const lesson_decisions& lessons, const grant& existing, grant& wanted)
+    const plan_facts& facts, const lesson_decisions& lessons, const grant& existing, grant& wanted_row)
 {
     if (facts.student.progress_in(existing.course_id).closed_at)
         return false;
-    bool has_kept = false;
+    bool has_kept_video = false;
     for (const auto& video : existing.videos) {
         const auto is_awaited = [&](const courses::media_part& part) {
             return part.lesson_id == existing.lesson_id && has_replaced(part, video)
@@ -68,14 +68,14 @@ bool keep_outgoing_videos(
                        : awaits_move(facts, lessons, existing, video, part);
         };
         auto parts = facts.courses.at(existing.course_id)->media | std::views::values | std::views::join;
-        if (wanted.has_video(video) || std::ranges::none_of(parts, is_awaited))
+        if (wanted_row.has_video(video) || std::ranges::none_of(parts, is_awaited))
             continue;
-        if (const auto scope = scope_of_video(existing, video); !wanted.has_scope(scope))
-            wanted.scopes.push_back(scope);
-        wanted.videos.push_back(video);
-        has_kept = true;
+        if (const auto scope = scope_of_video(existing, video); !wanted_row.has_scope(scope))
+            wanted_row.scopes.push_back(scope);
+        wanted_row.videos.push_back(video);
+        has_kept_video = true;
     }
-    return has_kept;
+    return has_kept_video;
 }
 
 } // namespace coursegate::boomstream_grant

@@ -6,9 +6,9 @@
 
 namespace coursegate::boomstream_grant {
 
-// Adds to `wanted` the videos of `existing` whose successors do not play yet, with their scopes. Returns whether there are
+// Adds to `wanted_row` the videos of `existing` whose successors do not play yet, with their scopes. Returns whether there are
 // any.
 bool keep_outgoing_videos(
-    const plan_facts& facts, const lesson_decisions& lessons, const grant& existing, grant& wanted);
+    const plan_facts& facts, const lesson_decisions& lessons, const grant& existing, grant& wanted_row);
 
 } // namespace coursegate::boomstream_grant

@@ -20,11 +20,11 @@ std::map<lesson_key, published_verdict> changed_verdicts(
 // A grant that may not use another course's buyer lacks that scope, and nothing tells us when the buyer is gone. It
 // waits as long again as it has waited so far, because a course that names a foreign subscription may wait forever.
 std::optional<base::time_point> recheck_for_missing_scope(
-    const wanted_grant& wanted, const grant& after, base::time_point now)
+    const wanted_grant& wanted_grant, const grant& planned_row, base::time_point now)
 {
-    if (after.scopes == wanted.row.scopes)
+    if (planned_row.scopes == wanted_grant.row.scopes)
         return std::nullopt;
-    const auto waited = now - std::min(after.queued_at, now);
+    const auto waited = now - std::min(planned_row.queued_at, now);
     return now + waited + 1s;
 }
 
@@ -73,10 +73,11 @@ plan plan_student(
     const plan_facts facts{student, courses, now, refresh_grants(student.grants, student.buyers, now)};
 
     // What the student should have: lessons, then their grants, then the buyers of those.
-    held_lessons_by_course held;
+    held_lessons_by_course held_lessons;
     for (const auto& [course_id, course] : courses)
-        held[course_id] = courses::replay_unlocks(student.progress_in(course_id).history, course->moves);
-    const auto lessons = decide_lessons(facts, held);
+        held_lessons[course_id] =
+            courses::replay_unlocks(student.progress_in(course_id).history, course->moves);
+    const auto lessons = decide_lessons(facts, held_lessons);
     const auto grants = wanted_grants(facts, lessons);
     const auto buyers = wanted_buyers(facts, grants);
 

@@ -43,7 +43,7 @@ request_response respond_to_undone(const lesson_key& lesson, const grant_map& gr
         return row.closing || row.state == grant_state::pending || row.state == grant_state::requested;
     });
     return {is_changing ? request_state::pending : request_state::refused,
-        std::string(texts::say("The request was undone."))};
+        std::string(texts::msg("The request was undone."))};
 }
 
 request_response respond_to_request(const plan_facts& facts, const courses::manual_request& request,
@@ -56,11 +56,11 @@ request_response respond_to_request(const plan_facts& facts, const courses::manu
         return {request_state::done, "The lesson follows the access rules."};
     if (!lesson || !lesson->held.decision || lesson->held.decision->request_id != request.request_id)
         return {request_state::refused,
-            std::string(texts::say("Superseded by a later request for the same lesson."))};
+            std::string(texts::msg("Superseded by a later request for the same lesson."))};
     if (request.kind == courses::manual_request_kind::revoke)
         return respond_to_lock(key, grants, buyers);
     if (!facts.student.account.has_code)
-        return {request_state::refused, std::string(texts::say("The student was not found."))};
+        return {request_state::refused, std::string(texts::msg("The student was not found."))};
     return respond_to_grant(*facts.courses.at(key.course_id), *lesson, grants);
 }
 

@@ -12,18 +12,19 @@ enum class course_standing
     running,
 };
 
-course_standing standing_of(const plan_facts& facts, const wanted_grant& wanted)
+course_standing standing_of(const plan_facts& facts, const wanted_grant& wanted_grant)
 {
-    if (wanted.ends_at && *wanted.ends_at <= facts.now)
+    if (wanted_grant.ends_at && *wanted_grant.ends_at <= facts.now)
         return course_standing::expired;
-    if (has_dead_key(facts, wanted.row.course_id))
+    if (has_dead_key(facts, wanted_grant.row.course_id))
         return course_standing::dead_key;
-    const bool is_paused = facts.courses.at(wanted.row.course_id)->state == courses::course_state::paused;
+    const bool is_paused =
+        facts.courses.at(wanted_grant.row.course_id)->state == courses::course_state::paused;
     return is_paused ? course_standing::paused : course_standing::running;
 }
 
 // The first one of the best standing. `grants` is not empty.
-const wanted_grant& best_placed(const plan_facts& facts, const wanted_grant_list& grants)
+const wanted_grant& grant_with_best_standing(const plan_facts& facts, const wanted_grant_list& grants)
 {
     return **std::ranges::max_element(
         grants, {}, [&](const wanted_grant* wanted) { return standing_of(facts, *wanted); });
@@ -51,14 +52,14 @@ bool has_any_seen(const plan_facts& facts, const wanted_grant_list& grants, cons
 
 // A buyer that still waits for its call does not count if another course is more likely to succeed. diff_buyers() then
 // discards it.
-bool must_give_way(
+bool yields_to_other_course(
     const plan_facts& facts, const scope_key& key, const buyer& incoming, const wanted_grant_list& candidates)
 {
     if (incoming.is_in_flight() || has_seen(facts, incoming.course_id, key))
         return false;
     return has_any_seen(facts, candidates, key) ||
            (has_dead_key(facts, incoming.course_id) &&
-               standing_of(facts, best_placed(facts, candidates)) > course_standing::dead_key);
+               standing_of(facts, grant_with_best_standing(facts, candidates)) > course_standing::dead_key);
 }
 
 bool may_use(
@@ -66,17 +67,17 @@ bool may_use(
 {
     const auto& [live, incoming, closing] = value_or_empty(facts.student.buyers, key);
     if (live) {
-        const auto seen = sighting_of(facts, row.course_id, key);
-        return live->course_id == row.course_id || seen == sighting::current_key ||
-               (seen == sighting::former_key && row.plays_scope(key.scope));
+        const auto course_sighting = sighting_of(facts, row.course_id, key);
+        return live->course_id == row.course_id || course_sighting == sighting::current_key ||
+               (course_sighting == sighting::former_key && row.plays_scope(key.scope));
     }
     // A call with a key that has not seen the subscription may fail, and must not fail another course's grant.
-    if (incoming && !must_give_way(facts, key, *incoming, candidates))
+    if (incoming && !yields_to_other_course(facts, key, *incoming, candidates))
         return incoming->course_id == row.course_id ||
                (has_seen(facts, row.course_id, key) && has_seen(facts, incoming->course_id, key));
     if (has_any_seen(facts, candidates, key))
         return has_seen(facts, row.course_id, key);
-    return best_placed(facts, candidates).row.course_id == row.course_id;
+    return grant_with_best_standing(facts, candidates).row.course_id == row.course_id;
 }
 
 // --- Whose key it uses ---
@@ -88,9 +89,9 @@ void choose_callers(
         return std::pair(user->retry != retry_mode::after_backoff, user->awaited_in.has_value());
     };
     keys.is_verified = has_any_seen(facts, users, key);
-    const auto best = standing_of(facts, best_placed(facts, users));
+    const auto best_standing = standing_of(facts, grant_with_best_standing(facts, users));
     for (const auto* user : users) {
-        if (standing_of(facts, *user) != best || best == course_standing::expired)
+        if (standing_of(facts, *user) != best_standing || best_standing == course_standing::expired)
             continue;
         keys.owners.insert(user->row.course_id);
         if (keys.is_verified && !has_seen(facts, user->row.course_id, key))
@@ -116,12 +117,12 @@ std::optional<base::time_point> time_of_revocation(
 std::optional<std::int64_t> find_revoking_course(const plan_facts& facts, const grant_targets& targets,
     const scope_key& key, const wanted_grant_list& users)
 {
-    std::optional<base::time_point> last_death;
+    std::optional<base::time_point> latest_dead_since;
     for (const auto* user : users) {
         const auto& dead_since = facts.courses.at(user->row.course_id)->key_dead_since;
         if (!dead_since)
             return std::nullopt;
-        last_death = std::max(last_death, dead_since);
+        latest_dead_since = std::max(latest_dead_since, dead_since);
     }
     const auto& live = value_or_empty(facts.student.buyers, key).live;
     for (const auto& row : facts.current_grants | std::views::values) {
@@ -130,7 +131,7 @@ std::optional<std::int64_t> find_revoking_course(const plan_facts& facts, const 
         const bool is_working_owner =
             live && live->course_id == row.course_id && !has_dead_key(facts, row.course_id);
         const bool can_delete = is_working_owner || has_seen(facts, row.course_id, key);
-        if (has_shared && can_delete && time_of_revocation(facts, targets, row) > last_death)
+        if (has_shared && can_delete && time_of_revocation(facts, targets, row) > latest_dead_since)
             return row.course_id;
     }
     return std::nullopt;

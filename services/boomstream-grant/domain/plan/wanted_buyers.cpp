@@ -44,10 +44,10 @@ wanted_buyer_map wanted_buyers(const plan_facts& facts, const grant_targets& tar
 }
 
 std::optional<base::time_point> expiry_of(
-    const plan_facts& facts, const wanted_buyer& wanted, std::int64_t course_id)
+    const plan_facts& facts, const wanted_buyer& wanted_buyer, std::int64_t course_id)
 {
     std::optional<base::time_point> latest;
-    for (const auto* user : wanted.users)
+    for (const auto* user : wanted_buyer.users)
         if (has_dead_key(facts, course_id) || !has_dead_key(facts, user->row.course_id))
             latest = std::max(latest, std::optional(user->ends_at.value_or(no_expiry_date())));
     return latest;

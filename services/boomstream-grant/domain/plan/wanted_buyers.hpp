@@ -23,6 +23,6 @@ wanted_buyer_map wanted_buyers(const plan_facts& facts, const grant_targets& tar
 // When the buyer expires if this course's key makes its calls. A user with a dead key does not extend the buyer of a
 // course whose key works. Empty: no user counts.
 std::optional<base::time_point> expiry_of(
-    const plan_facts& facts, const wanted_buyer& wanted, std::int64_t course_id);
+    const plan_facts& facts, const wanted_buyer& wanted_buyer, std::int64_t course_id);
 
 } // namespace coursegate::boomstream_grant

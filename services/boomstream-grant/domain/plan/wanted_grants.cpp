@@ -31,16 +31,16 @@ grant_terms terms_of(const plan_facts& facts, const lesson_decision& lesson, con
                         origin.since < (attached_at ? *attached_at : facts.now);
     if (is_old && origin.cause != manual)
         return {origin.entitled_by ? entitled : backfill, call_priority::backfill};
-    const bool is_students_own_step = origin.cause == on_pass || origin.cause == on_review ||
+    const bool is_caused_by_student = origin.cause == on_pass || origin.cause == on_review ||
                                       origin.cause == after_days || origin.cause == entitled;
-    return {origin.cause, is_students_own_step ? call_priority::fresh : facts.student.priority};
+    return {origin.cause, is_caused_by_student ? call_priority::fresh : facts.student.priority};
 }
 
 // Its date has come, or the author has moved or removed the date.
 bool has_waited_for_date(const student_record& student, const lesson_decision& lesson)
 {
-    const auto before = courses::parse_reason(value_or_empty(student.verdicts, lesson.key).reason);
-    return (before == reason::scheduled || before == reason::module_not_open) &&
+    const auto previous_reason = courses::parse_reason(value_or_empty(student.verdicts, lesson.key).reason);
+    return (previous_reason == reason::scheduled || previous_reason == reason::module_not_open) &&
            lesson.origin.cause != grant_cause::manual && lesson.origin.cause != grant_cause::entitled;
 }
 
@@ -149,11 +149,11 @@ wanted_grant delivering_grant(
     return wanted;
 }
 
-bool plays_all_scopes(const wanted_grant& wanted)
+bool plays_all_scopes(const wanted_grant& wanted_grant)
 {
-    return std::ranges::all_of(wanted.row.scopes, [&](const std::string& scope) {
-        return wanted.row.plays_scope(scope);
-    }) && wanted.row.is_confirmed();
+    return std::ranges::all_of(wanted_grant.row.scopes, [&](const std::string& scope) {
+        return wanted_grant.row.plays_scope(scope);
+    }) && wanted_grant.row.is_confirmed();
 }
 
 // --- Confirmed grants that deliver nothing new ---
@@ -236,21 +236,21 @@ revocation explain_revocation(
     const student_record& student, const lesson_decision& lesson, const grant& existing)
 {
     using enum revocation_kind;
-    constexpr auto nobody = "rules";
+    constexpr auto system_actor = "rules";
     if (!student.account.has_code)
-        return {no_rule, nobody, std::string(texts::say("The account was deleted."))};
+        return {no_rule, system_actor, std::string(texts::msg("The account was deleted."))};
     if (const auto& lock = lesson.held.decision)
         return {manual, lock->actor, lock->reason, lock->message_to_student};
     if (lesson.verdict.has_lost_access && existing.entitled_by)
         return {entitlement_ended, *existing.entitled_by,
-            std::string(texts::say("The entitlement that granted access has ended."))};
+            std::string(texts::msg("The entitlement that granted access has ended."))};
     if (existing.cause == grant_cause::manual)
         for (const auto& request : student.progress_in(existing.course_id).history.requests)
             if (request.is_undone && request.kind == courses::manual_request_kind::grant &&
                 request.lesson_id == existing.lesson_id)
                 return {undone, request.actor,
-                    std::string(texts::say("The request that granted access was undone."))};
-    return {no_rule, nobody, std::string(texts::say("No access rule unlocks the lesson."))};
+                    std::string(texts::msg("The request that granted access was undone."))};
+    return {no_rule, system_actor, std::string(texts::msg("No access rule unlocks the lesson."))};
 }
 
 // A revocation that has begun keeps its reason.

@@ -35,19 +35,19 @@ struct comparison
 
 // Repairs what can be repaired, `max_repairs` findings at most. Throws claim_lost_error.
 void repair_within_budget(
-    db::transaction& tx, const audit_start& audit, int max_repairs, comparison& compared)
+    db::transaction& tx, const audit_start& audit, int max_repairs, comparison& comparison_result)
 {
-    compared.repaired.assign(compared.findings.size(), false);
-    std::vector<finding> chosen;
-    for (std::size_t i = 0; i < compared.findings.size() && static_cast<int>(chosen.size()) < max_repairs;
-        ++i)
-        if (compared.findings[i].can_repair) {
-            chosen.push_back(compared.findings[i]);
-            compared.repaired[i] = true;
+    comparison_result.repaired.assign(comparison_result.findings.size(), false);
+    std::vector<finding> to_repair;
+    for (std::size_t i = 0;
+        i < comparison_result.findings.size() && static_cast<int>(to_repair.size()) < max_repairs; ++i)
+        if (comparison_result.findings[i].can_repair) {
+            to_repair.push_back(comparison_result.findings[i]);
+            comparison_result.repaired[i] = true;
         }
-    if (!chosen.empty()) {
-        compared.repairs = repair_findings(tx, chosen, audit.course);
-        const bool has_claim = record_repairs(tx, audit.request, compared.repairs);
+    if (!to_repair.empty()) {
+        comparison_result.repairs = repair_findings(tx, to_repair, audit.course);
+        const bool has_claim = record_repairs(tx, audit.request, comparison_result.repairs);
         if (!has_claim)
             throw claim_lost_error(); // rolls the repairs back
     }
@@ -68,13 +68,13 @@ nlohmann::json finding_json(const finding& found, const std::string& subscriptio
 
 // False: the subscription is gone, but nothing needs it.
 bool record_rejected_list(
-    db::transaction& tx, std::int64_t course_id, const std::string& subscription, const call_error& why)
+    db::transaction& tx, std::int64_t course_id, const std::string& subscription, const call_error& error)
 {
-    if (!why.needs_person)
+    if (!error.needs_person)
         return true;
     if (!uses_subscription(tx, course_id, subscription))
         return false;
-    record_subscription_problem(tx, course_id, subscription, why.message);
+    record_subscription_problem(tx, course_id, subscription, error.message);
     return true;
 }
 
@@ -124,8 +124,8 @@ private:
     async::task<call_result<std::vector<listed_buyer>>> fetch_list(base::secret key, std::string subscription)
     {
         using steady = std::chrono::steady_clock;
-        call_error last;
-        last.message = "timed out waiting for the rate limiter";
+        call_error last_error;
+        last_error.message = "timed out waiting for the rate limiter";
         int attempts = 0;
         const auto until = steady::now() + max_permit_wait;
         while (steady::now() < until && attempts < max_list_attempts && !context_.is_stopping) {
@@ -149,15 +149,15 @@ private:
             if (listed.has_value() || listed.error().code == outcome::rejected ||
                 listed.error().code == outcome::misconfigured)
                 co_return listed;
-            last = listed.error();
+            last_error = listed.error();
         }
-        co_return last;
+        co_return last_error;
     }
 
     async::task<void> compare_and_repair(const std::string& subscription,
         const std::vector<listed_buyer>& listed, base::time_point requested_at)
     {
-        const auto compared = co_await context_.db.transact([&](db::transaction& tx) {
+        const auto comparison_result = co_await context_.db.transact([&](db::transaction& tx) {
             comparison out;
             record_subscription_problem(tx, audit_.request.course_id, subscription, "");
             out.findings =
@@ -165,11 +165,11 @@ private:
             repair_within_budget(tx, audit_, repairs_left_, out);
             return out;
         });
-        repairs_left_ -= compared.repairs;
-        result_.repaired += compared.repairs;
-        for (std::size_t i = 0; i < compared.findings.size(); ++i)
-            add_finding(compared.findings[i], subscription, compared.repaired[i]);
-        if (compared.repairs > 0)
+        repairs_left_ -= comparison_result.repairs;
+        result_.repaired += comparison_result.repairs;
+        for (std::size_t i = 0; i < comparison_result.findings.size(); ++i)
+            add_finding(comparison_result.findings[i], subscription, comparison_result.repaired[i]);
+        if (comparison_result.repairs > 0)
             workers_.wake_queues();
     }
 
@@ -185,14 +185,14 @@ private:
             ++omitted_findings_;
     }
 
-    async::task<void> report_unknown_subscription(const std::string& subscription, call_error why)
+    async::task<void> report_unknown_subscription(const std::string& subscription, call_error error)
     {
         const bool is_finding = co_await context_.db.transact([&](db::transaction& tx) {
-            return record_rejected_list(tx, audit_.request.course_id, subscription, why);
+            return record_rejected_list(tx, audit_.request.course_id, subscription, error);
         });
         if (is_finding)
             findings_.push_back(
-                {{"kind", "unreadable"}, {"subscription", subscription}, {"detail", why.message}});
+                {{"kind", "unreadable"}, {"subscription", subscription}, {"detail", error.message}});
     }
 
     async::task<void> save_result()

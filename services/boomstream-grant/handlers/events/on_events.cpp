@@ -155,7 +155,8 @@ struct on_course_connected
 
 } // namespace
 
-void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, const base::keyring& keys)
+void subscribe(
+    events::subscriptions& subscriptions, async::executor ex, db::pool& db, const base::keyring& keys)
 {
     auto write_passes = [&db](std::vector<dirty_pass> all) -> async::task<void> {
         co_await db.autocommit([&all](db::transaction& tx) { mark_passes_dirty(tx, all); });
@@ -165,31 +166,33 @@ void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, co
     };
     const auto passed = std::make_shared<dirty_passes>(ex, 200, write_passes);
     const auto students = std::make_shared<dirty_students>(ex, 200, write_students);
-    subs.on<events::lesson_passed>(
+    subscriptions.on<events::lesson_passed>(
         passes_queue, "boomstream_grant.on_lesson_passed", on_lesson_finished<events::lesson_passed>{passed});
-    subs.on<events::lesson_sent_for_review>(passes_queue, "boomstream_grant.on_lesson_sent_for_review",
+    subscriptions.on<events::lesson_sent_for_review>(passes_queue,
+        "boomstream_grant.on_lesson_sent_for_review",
         on_lesson_finished<events::lesson_sent_for_review>{passed});
-    subs.on<events::student_enrolled>(changes_queue, "boomstream_grant.on_student_enrolled",
+    subscriptions.on<events::student_enrolled>(changes_queue, "boomstream_grant.on_student_enrolled",
         on_enrollment<events::student_enrolled>{students});
-    subs.on<events::student_left>(
+    subscriptions.on<events::student_left>(
         changes_queue, "boomstream_grant.on_student_left", on_enrollment<events::student_left>{students});
-    subs.on<events::account_linked>(
+    subscriptions.on<events::account_linked>(
         changes_queue, "boomstream_grant.on_account_linked", on_account_linked{students});
-    subs.on<events::boom_code_rotated>(changes_queue, "boomstream_grant.on_boom_code_rotated",
+    subscriptions.on<events::boom_code_rotated>(changes_queue, "boomstream_grant.on_boom_code_rotated",
         on_account_changed<events::boom_code_rotated>{students});
-    subs.on<events::entitlement_changed>(changes_queue, "boomstream_grant.on_entitlement_changed",
+    subscriptions.on<events::entitlement_changed>(changes_queue, "boomstream_grant.on_entitlement_changed",
         on_account_changed<events::entitlement_changed>{students});
-    subs.on<events::lesson_media_changed>(changes_queue, "boomstream_grant.on_lesson_media_changed",
+    subscriptions.on<events::lesson_media_changed>(changes_queue, "boomstream_grant.on_lesson_media_changed",
         on_course_changed<events::lesson_media_changed>{db});
-    subs.on<events::access_rule_changed>(changes_queue, "boomstream_grant.on_access_rule_changed",
+    subscriptions.on<events::access_rule_changed>(changes_queue, "boomstream_grant.on_access_rule_changed",
         on_course_changed<events::access_rule_changed>{db});
-    subs.on<events::access_ended>(
+    subscriptions.on<events::access_ended>(
         changes_queue, "boomstream_grant.on_access_ended", on_course_changed<events::access_ended>{db});
-    subs.on<events::course_structure_synced>(changes_queue, "boomstream_grant.on_course_structure_synced",
+    subscriptions.on<events::course_structure_synced>(changes_queue,
+        "boomstream_grant.on_course_structure_synced",
         on_course_changed<events::course_structure_synced>{db});
-    subs.on<events::course_connected>(
+    subscriptions.on<events::course_connected>(
         changes_queue, "boomstream_grant.on_course_connected", on_course_connected{db});
-    subscribe_requests(subs, db, keys);
+    subscribe_requests(subscriptions, db, keys);
 }
 
 } // namespace coursegate::boomstream_grant

@@ -14,8 +14,9 @@
 
 namespace coursegate::boomstream_grant {
 
-// Registers every handler of this daemon, including those for user requests. `subs` must not outlive the other
+// Registers every handler of this daemon, including those for user requests. `subscriptions` must not outlive the other
 // arguments.
-void subscribe(events::subscriptions& subs, async::executor ex, db::pool& db, const base::keyring& keys);
+void subscribe(
+    events::subscriptions& subscriptions, async::executor ex, db::pool& db, const base::keyring& keys);
 
 } // namespace coursegate::boomstream_grant

@@ -48,17 +48,17 @@ events::verdict reject_unrecorded_request()
     return events::verdict::dead_letter("request was not recorded by web-gateway");
 }
 
-recorded_request recorded_as(const events::grant_requested& event)
+recorded_request expected_record_of(const events::grant_requested& event)
 {
     return {event.request_id, "grant", event.course_id, event.lesson_id, event.user_id};
 }
 
-recorded_request recorded_as(const events::grant_revoke_requested& event)
+recorded_request expected_record_of(const events::grant_revoke_requested& event)
 {
     return {event.request_id, "revoke", event.course_id, event.lesson_id, event.user_id};
 }
 
-recorded_request recorded_as(const events::undo_requested& event)
+recorded_request expected_record_of(const events::undo_requested& event)
 {
     return {
         event.request_id, event.kind, event.course_id, event.lesson_id, event.user_id, event.kind != "reset"};
@@ -72,9 +72,9 @@ struct on_manual_request
     async::task<events::verdict> operator()(const E& event, events::message_context& context) const
     {
         const auto message = context.message_id();
-        const auto written = recorded_as(event);
+        const auto expected_request = expected_record_of(event);
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
-            if (!is_request_recorded(tx, written))
+            if (!is_request_recorded(tx, expected_request))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
                 receive_request(tx, event.request_id);
@@ -82,8 +82,8 @@ struct on_manual_request
         });
         if (!is_known)
             co_return reject_unrecorded_request();
-        context.log.info(written.is_undone ? "request undone" : "manual request received",
-            {{"request_id", event.request_id}, {"kind", written.kind}, {"user_id", event.user_id},
+        context.log.info(expected_request.is_undone ? "request undone" : "manual request received",
+            {{"request_id", event.request_id}, {"kind", expected_request.kind}, {"user_id", event.user_id},
                 {"course_id", event.course_id}, {"lesson_id", event.lesson_id}, {"actor", event.actor}});
         co_return events::verdict::ack();
     }
@@ -103,9 +103,9 @@ struct on_audit_requested
         request.max_repairs = event.max_repairs;
         request.actor = event.actor;
         const auto message = context.message_id();
-        const recorded_request written{event.request_id, "audit", event.course_id};
+        const recorded_request expected_request{event.request_id, "audit", event.course_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
-            if (!is_request_recorded(tx, written))
+            if (!is_request_recorded(tx, expected_request))
                 return false;
             if (outbox::is_first_delivery(tx, context.handler, message))
                 add_audit(tx, request);
@@ -129,10 +129,10 @@ struct on_device_reset_requested
         request.course_id = event.course_id;
         request.user_id = event.user_id;
         request.actor = event.actor;
-        const recorded_request written{
+        const recorded_request expected_request{
             event.request_id, "devices", event.course_id, event.lesson_id, event.user_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
-            if (!is_request_recorded(tx, written))
+            if (!is_request_recorded(tx, expected_request))
                 return false;
             if (!add_buyer_request(tx, request))
                 return true;
@@ -171,10 +171,10 @@ struct on_buyer_import_requested
         if (user.has_value())
             request.user_id = *user;
         std::string skip_reason;
-        const recorded_request written{
+        const recorded_request expected_request{
             event.request_id, "takeover", event.course_id, std::nullopt, request.user_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
-            if (!is_request_recorded(tx, written))
+            if (!is_request_recorded(tx, expected_request))
                 return false;
             if (!add_buyer_request(tx, request))
                 return true;
@@ -207,19 +207,19 @@ struct on_buyer_import_requested
 
 } // namespace
 
-void subscribe_requests(events::subscriptions& subs, db::pool& db, const base::keyring& keys)
+void subscribe_requests(events::subscriptions& subscriptions, db::pool& db, const base::keyring& keys)
 {
-    subs.on<events::grant_requested>(requests_queue, "boomstream_grant.on_grant_requested",
+    subscriptions.on<events::grant_requested>(requests_queue, "boomstream_grant.on_grant_requested",
         on_manual_request<events::grant_requested>{db});
-    subs.on<events::grant_revoke_requested>(requests_queue, "boomstream_grant.on_grant_revoke_requested",
-        on_manual_request<events::grant_revoke_requested>{db});
-    subs.on<events::undo_requested>(
+    subscriptions.on<events::grant_revoke_requested>(requests_queue,
+        "boomstream_grant.on_grant_revoke_requested", on_manual_request<events::grant_revoke_requested>{db});
+    subscriptions.on<events::undo_requested>(
         requests_queue, "boomstream_grant.on_undo_requested", on_manual_request<events::undo_requested>{db});
-    subs.on<events::audit_requested>(
+    subscriptions.on<events::audit_requested>(
         requests_queue, "boomstream_grant.on_audit_requested", on_audit_requested{db});
-    subs.on<events::device_reset_requested>(
+    subscriptions.on<events::device_reset_requested>(
         requests_queue, "boomstream_grant.on_device_reset_requested", on_device_reset_requested{db});
-    subs.on<events::buyer_import_requested>(
+    subscriptions.on<events::buyer_import_requested>(
         requests_queue, "boomstream_grant.on_buyer_import_requested", on_buyer_import_requested{db, keys});
 }
 

@@ -12,6 +12,6 @@
 
 namespace coursegate::boomstream_grant {
 
-void subscribe_requests(events::subscriptions& subs, db::pool& db, const base::keyring& keys);
+void subscribe_requests(events::subscriptions& subscriptions, db::pool& db, const base::keyring& keys);
 
 } // namespace coursegate::boomstream_grant

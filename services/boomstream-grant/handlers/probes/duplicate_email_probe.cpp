@@ -47,8 +47,8 @@ async::task<bool> add_both_and_check_listed(call_sequence& calls, const test_buy
         });
     }
     catch (failed_call& failed) {
-        if (failed.why.code == outcome::unknown)
-            failed.why.code =
+        if (failed.error.code == outcome::unknown)
+            failed.error.code =
                 outcome::rejected; // a list changes nothing, so the next attempt need not wait for it
         throw;
     }
@@ -87,7 +87,7 @@ async::task<std::optional<call_error>> run_email_probe(worker_context& context, 
         if (auto cleanup = co_await catch_call_failure(delete_test_buyers(calls, buyers)))
             failure = std::move(cleanup);
 
-    std::optional<std::chrono::milliseconds> again;
+    std::optional<std::chrono::milliseconds> retry_in;
     if (failure) {
         log::warning("duplicate email probe failed",
             {{"course_id", probe.course_id}, {"subscription", probe.subscription_code},
@@ -100,9 +100,9 @@ async::task<std::optional<call_error>> run_email_probe(worker_context& context, 
             probe.failures = max_probe_failures;
         const auto wait = backoff_after_rejection(probe.failures, 0);
         if (probe.failures < max_probe_failures)
-            again = is_unknown ? std::max(wait, context.settings.claim_duration()) : wait;
+            retry_in = is_unknown ? std::max(wait, context.settings.claim_duration()) : wait;
     }
-    co_await context.db.transact([&](db::transaction& tx) { release_email_probe(tx, probe, again); });
+    co_await context.db.transact([&](db::transaction& tx) { release_email_probe(tx, probe, retry_in); });
     co_return failure;
 }
 

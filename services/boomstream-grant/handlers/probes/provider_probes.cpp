@@ -26,9 +26,10 @@ async::task<void> probe_key(worker_context& context, workers& grant_workers, key
             co_return;
         }
     }
-    const std::set<std::int64_t> good{probe.course_id};
-    co_await context.db.transact([&good](db::transaction& tx) { record_api_key_health(tx, good, {}); });
-    if (!probe.was_bad)
+    const std::set<std::int64_t> healthy_courses{probe.course_id};
+    co_await context.db.transact(
+        [&healthy_courses](db::transaction& tx) { record_api_key_health(tx, healthy_courses, {}); });
+    if (!probe.was_unhealthy)
         co_return;
     log::info("Boomstream API key works again", {{"course_id", probe.course_id}});
     grant_workers.wake_queues();

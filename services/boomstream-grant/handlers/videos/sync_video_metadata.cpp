@@ -28,7 +28,7 @@ async::task<void> video_metadata_sync::fetch_video_metadata(videos_due due)
     {
         bool& is_busy;
         ~busy_guard() { is_busy = false; }
-    } const done{is_fetching_};
+    } const guard{is_fetching_};
 
     auto permit = co_await context_.acquire_permit(due.course_id, call_priority::backfill);
     if (!permit)
@@ -37,25 +37,25 @@ async::task<void> video_metadata_sync::fetch_video_metadata(videos_due due)
     std::vector<std::string> media;
     for (const auto& video : due.videos)
         media.push_back(video.boom_media);
-    auto known = co_await context_.provider.video_details(std::move(key), std::move(media));
+    auto video_details = co_await context_.provider.video_details(std::move(key), std::move(media));
     permit.reset();
-    if (!known.has_value() && known.error().needs_person)
-        known = std::vector<video_info>(); // one unknown code may fail the whole call
-    if (!known.has_value()) {
+    if (!video_details.has_value() && video_details.error().needs_person)
+        video_details = std::vector<video_info>(); // one unknown code may fail the whole call
+    if (!video_details.has_value()) {
         log::warning("could not fetch video metadata from Boomstream",
-            {{"course_id", due.course_id}, {"message", known.error().message}});
+            {{"course_id", due.course_id}, {"message", video_details.error().message}});
         co_return;
     }
-    co_await check_videos(due, *known);
-    co_await context_.db.transact([&](db::transaction& tx) { save_video_metadata(tx, due, *known); });
-    co_await update_posters(due, *known);
+    co_await check_videos(due, *video_details);
+    co_await context_.db.transact([&](db::transaction& tx) { save_video_metadata(tx, due, *video_details); });
+    co_await update_posters(due, *video_details);
 }
 
 async::task<void> video_metadata_sync::update_posters(
-    const videos_due& due, const std::vector<video_info>& known)
+    const videos_due& due, const std::vector<video_info>& video_details)
 {
     std::vector<stored_poster> posters;
-    for (const auto& video : known) {
+    for (const auto& video : video_details) {
         const auto stored = std::ranges::find(due.videos, video.media, &due_video::boom_media);
         if (context_.is_stopping || stored == due.videos.end() || stored->poster_url == video.poster_url)
             continue;
@@ -75,13 +75,14 @@ async::task<void> video_metadata_sync::update_posters(
     co_await context_.db.transact([&](db::transaction& tx) { save_posters(tx, due.course_id, posters); });
 }
 
-async::task<void> video_metadata_sync::check_videos(videos_due& due, const std::vector<video_info>& known)
+async::task<void> video_metadata_sync::check_videos(
+    videos_due& due, const std::vector<video_info>& video_details)
 {
-    std::map<std::string, call_result<std::vector<video_info>>> lists; // by subscription
+    std::map<std::string, call_result<std::vector<video_info>>> video_lists; // by subscription
     for (auto& video : due.videos) {
         video_evidence evidence{.is_rejected = video.is_rejected};
-        if (const auto found = std::ranges::find(known, video.boom_media, &video_info::media);
-            found != known.end())
+        if (const auto found = std::ranges::find(video_details, video.boom_media, &video_info::media);
+            found != video_details.end())
         {
             evidence.exists = true;
             evidence.is_processed = found->is_processed;
@@ -92,22 +93,24 @@ async::task<void> video_metadata_sync::check_videos(videos_due& due, const std::
                 evidence.exists = *exists;
 
         const auto& subscription = video.subscription_code;
-        if (!subscription.empty() && !lists.contains(subscription))
+        if (!subscription.empty() && !video_lists.contains(subscription))
             if (const auto permit = co_await context_.acquire_permit(due.course_id, call_priority::backfill))
-                lists.emplace(
+                video_lists.emplace(
                     subscription, co_await context_.provider.list_videos(due.api_key, subscription));
-        if (const auto list = lists.find(subscription); list != lists.end() && list->second.has_value()) {
+        if (const auto list = video_lists.find(subscription);
+            list != video_lists.end() && list->second.has_value())
+        {
             const auto listed = std::ranges::find(*list->second, video.boom_media, &video_info::media);
             evidence.is_listed = listed != list->second->end();
             if (*evidence.is_listed && !evidence.is_processed)
                 evidence.is_processed = listed->is_processed;
             evidence.is_list_empty = list->second->empty();
         }
-        else if (list != lists.end() && list->second.error().needs_person)
+        else if (list != video_lists.end() && list->second.error().needs_person)
             evidence.is_listed = false; // the subscription itself is gone
         video.status = status_from(evidence);
     }
-    for (const auto& [subscription, list] : lists)
+    for (const auto& [subscription, list] : video_lists)
         if (list.has_value() ? !list->empty() : list.error().needs_person)
             due.is_subscription_known[subscription] = list.has_value();
 }
@@ -126,10 +129,10 @@ async::task<std::optional<std::string>> video_metadata_sync::load_poster(
         const auto shrink = [bytes = std::move(*file)] {
             return images::reencode_as_jpeg(bytes, images::poster_limits);
         };
-        auto made = co_await image_workers_.run(shrink);
-        if (made.has_value())
-            co_return std::move(*made);
-        problem = made.error().code.message();
+        auto jpeg = co_await image_workers_.run(shrink);
+        if (jpeg.has_value())
+            co_return std::move(*jpeg);
+        problem = jpeg.error().code.message();
     }
     else
         problem = file.error().message;

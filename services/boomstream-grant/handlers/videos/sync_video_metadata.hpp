@@ -24,8 +24,8 @@ public:
 
 private:
     async::task<void> fetch_video_metadata(videos_due due);
-    async::task<void> check_videos(videos_due& due, const std::vector<video_info>& known);
-    async::task<void> update_posters(const videos_due& due, const std::vector<video_info>& known);
+    async::task<void> check_videos(videos_due& due, const std::vector<video_info>& video_details);
+    async::task<void> update_posters(const videos_due& due, const std::vector<video_info>& video_details);
     async::task<std::optional<std::string>> load_poster(
         std::int64_t course_id, const std::string& media, std::string url);
 

@@ -135,9 +135,9 @@ async::task<std::optional<call_error>> update_visitor_buyers(worker_context& con
         co_return failure; // this says nothing about the video; it is due again when the claim expires
     if (problem.empty() && (failure->needs_person || video.failures + 1 >= failures_until_reported))
         problem = "refused";
-    const auto again = failure ? backoff_after_rejection(video.failures + 1, 0) : std::chrono::hours(1);
+    const auto retry_in = failure ? backoff_after_rejection(video.failures + 1, 0) : std::chrono::hours(1);
     co_await context.db.transact([&](db::transaction& tx) {
-        record_free_video_failed(tx, video, problem, message, again);
+        record_free_video_failed(tx, video, problem, message, retry_in);
         if (is_unknown) // the call may still take effect
             renew_free_video_claim(tx, video, context.settings.claim_duration());
     });

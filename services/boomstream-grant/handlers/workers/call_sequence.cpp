@@ -15,10 +15,10 @@ async::task<T> call_sequence::send(async::task<call_result<T>> request)
 {
     const auto permit = co_await context_.acquire_permit(course_id_, priority_);
     if (!permit || !co_await context_.db.transact(renew_)) {
-        call_error no;
-        no.code = outcome::not_sent;
-        no.message = "rate limit reached";
-        throw failed_call{no};
+        call_error error;
+        error.code = outcome::not_sent;
+        error.message = "rate limit reached";
+        throw failed_call{error};
     }
     auto response = co_await std::move(request);
     if (!response.has_value())

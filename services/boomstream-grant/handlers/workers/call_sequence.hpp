@@ -13,7 +13,7 @@ inline constexpr std::chrono::milliseconds idle_job_wait{15'000};
 // Thrown by a call that did not succeed.
 struct failed_call
 {
-    call_error why;
+    call_error error;
 };
 
 // Runs `steps`, and returns the failure that ended them, if any.
@@ -24,7 +24,7 @@ async::task<std::optional<call_error>> catch_call_failure(async::task<T> steps)
         co_await std::move(steps);
     }
     catch (const failed_call& failed) {
-        co_return failed.why;
+        co_return failed.error;
     }
     co_return std::nullopt;
 }

@@ -43,7 +43,7 @@ async::task<void> workers::execute_call(call claimed)
     const auto awaited = awaited_.insert(claimed.buyer_id);
     try {
         auto result = co_await send_call(std::move(claimed));
-        release_call(result.made.priority, result.made.slot);
+        release_call(result.call.priority, result.call.slot);
         co_await results_.add(std::move(result));
     }
     catch (...) {
@@ -57,15 +57,15 @@ async::task<call_outcome> workers::send_call(call claimed)
 {
     call_outcome result;
     access request = std::move(claimed.request);
-    result.made = std::move(claimed);
-    result.made.request = access{}; // the outcome keeps no secrets
-    result.made.request.subscription = request.subscription;
-    result.made.request.media = request.media;
-    result.made.request.activations = request.activations;
-    result.made.request.ends_at = request.ends_at;
+    result.call = std::move(claimed);
+    result.call.request = access{}; // the outcome keeps no secrets
+    result.call.request.subscription = request.subscription;
+    result.call.request.media = request.media;
+    result.call.request.activations = request.activations;
+    result.call.request.ends_at = request.ends_at;
     const bool had_alias = request.has_alias;
     try {
-        switch (result.made.kind) {
+        switch (result.call.kind) {
         case call_kind::grant: {
             const auto response = co_await context_.provider.grant(std::move(request));
             record_response(result, response);
@@ -79,7 +79,7 @@ async::task<call_outcome> workers::send_call(call claimed)
         }
         case call_kind::extend: {
             const auto response =
-                co_await (result.made.is_repeat ? context_.provider.grant(std::move(request))
+                co_await (result.call.is_repeat ? context_.provider.grant(std::move(request))
                                                 : context_.provider.extend(std::move(request)));
             record_response(result, response);
             break;
@@ -96,15 +96,15 @@ async::task<call_outcome> workers::send_call(call claimed)
     catch (const std::exception& error) {
         // The client has a bug. The request may have been sent, so the outcome is unknown.
         log::error("Boomstream request failed unexpectedly",
-            {{"buyer_id", result.made.buyer_id}, {"error", error.what()}});
+            {{"buyer_id", result.call.buyer_id}, {"error", error.what()}});
         call_error unexpected;
         unexpected.message = "the request failed unexpectedly";
         result.error = unexpected;
     }
-    co_await context_.throttle_after_call(result.made.course_id, result.error);
+    co_await context_.throttle_after_call(result.call.course_id, result.error);
     if (result.error)
         log::debug("Boomstream request failed",
-            {{"buyer_id", result.made.buyer_id}, {"kind", base::name_of(result.made.kind)},
+            {{"buyer_id", result.call.buyer_id}, {"kind", base::name_of(result.call.kind)},
                 {"outcome", to_string(result.error->code)}, {"message", result.error->message}});
     co_return result;
 }
@@ -126,7 +126,7 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
             const auto key_health = co_await context_.db.transact([&](db::transaction& tx) {
                 return settle_calls(tx, known_courses_, context_.keys, results, recently_healthy);
             });
-            context_.remember_key_health(key_health.good, key_health.bad);
+            context_.remember_key_health(key_health.healthy, key_health.rejected);
             if (std::ranges::any_of(results, has_unknown_outcome))
                 on_unknown_outcome_();
             co_return;
@@ -136,7 +136,7 @@ async::task<void> workers::save_results(std::vector<call_outcome> results)
             // request_deadline passes and the call is retried.
             if (attempt_count == 1)
                 log::warning("could not save Boomstream responses, waiting for the database",
-                    {{"answers", results.size()}, {"error", error.what()}});
+                    {{"responses", results.size()}, {"error", error.what()}});
             if (context_.is_stopping && attempt_count > 3)
                 throw;
         }

@@ -23,7 +23,7 @@ std::set<call_priority> plan_and_write(db::transaction& tx, const base::keyring&
     return queues_with_calls;
 }
 
-void plan_again(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
+void replan_students(db::transaction& tx, settings_cache& settings, const base::keyring& keys,
     const std::vector<base::uuid>& user_ids)
 {
     auto batch = load_locked_students(tx, settings, user_ids);
@@ -43,7 +43,7 @@ void wake_both_queues(db::transaction& tx)
 // A retry, the deletion of a replaced code, or an addition that has waited for a deletion.
 bool may_make_call_due(const call_outcome& result)
 {
-    return result.error || result.made.kind != call_kind::grant || result.made.replaces;
+    return result.error || result.call.kind != call_kind::grant || result.call.is_replacement;
 }
 
 } // namespace
@@ -60,8 +60,8 @@ round_result reconcile_round(db::transaction& tx, settings_cache& settings, cons
     }
 
     const auto& courses = students.batch.courses;
-    options.limiter.set_course_count(
-        std::ranges::count_if(courses, [](const course_row& course) { return !course.api_key_box.empty(); }));
+    options.limiter.set_course_count(std::ranges::count_if(
+        courses, [](const course_row& course) { return !course.api_key_ciphertext.empty(); }));
     return {
         claim_calls(tx, keys, courses, std::move(options)), students.is_full, students.has_locked_students};
 }
@@ -72,8 +72,8 @@ key_health_changes settle_calls(db::transaction& tx, settings_cache& settings, c
     auto key_health = save_call_results(tx, results, recently_healthy);
     std::vector<base::uuid> user_ids;
     for (const auto& result : results)
-        user_ids.push_back(result.made.user_id);
-    plan_again(tx, settings, keys, user_ids);
+        user_ids.push_back(result.call.user_id);
+    replan_students(tx, settings, keys, user_ids);
     if (std::ranges::any_of(results, may_make_call_due))
         wake_both_queues(tx);
     return key_health;
@@ -84,7 +84,7 @@ int settle_expired_calls(db::transaction& tx, settings_cache& settings, const ba
 {
     const auto requeued = requeue_unknown_outcome_calls(tx, keys, awaited);
     if (!requeued.user_ids.empty()) {
-        plan_again(tx, settings, keys, requeued.user_ids);
+        replan_students(tx, settings, keys, requeued.user_ids);
         wake_both_queues(tx);
     }
     return requeued.count;

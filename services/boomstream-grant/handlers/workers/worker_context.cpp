@@ -107,25 +107,26 @@ async::task<void> worker_context::probe_another_course(std::int64_t failing_cour
 
 async::task<void> worker_context::record_rejected_key(std::int64_t course_id, std::string message)
 {
-    const std::map<std::int64_t, std::string> bad{{course_id, std::move(message)}};
-    co_await db.transact([&bad](db::transaction& tx) { record_api_key_health(tx, {}, bad); });
+    const std::map<std::int64_t, std::string> rejected_courses{{course_id, std::move(message)}};
+    co_await db.transact(
+        [&rejected_courses](db::transaction& tx) { record_api_key_health(tx, {}, rejected_courses); });
     health_recorded_at_.erase(course_id);
 }
 
 void worker_context::remember_key_health(
-    const std::set<std::int64_t>& good, const std::set<std::int64_t>& bad)
+    const std::set<std::int64_t>& healthy_courses, const std::set<std::int64_t>& rejected_courses)
 {
-    for (const auto course_id : good)
+    for (const auto course_id : healthy_courses)
         health_recorded_at_[course_id] = steady::now();
-    for (const auto course_id : bad)
+    for (const auto course_id : rejected_courses)
         health_recorded_at_.erase(course_id);
 }
 
 std::set<std::int64_t> worker_context::recently_healthy_courses() const
 {
     std::set<std::int64_t> out;
-    for (const auto& [course_id, at] : health_recorded_at_)
-        if (steady::now() - at < health_write_interval)
+    for (const auto& [course_id, recorded_at] : health_recorded_at_)
+        if (steady::now() - recorded_at < health_write_interval)
             out.insert(course_id);
     return out;
 }

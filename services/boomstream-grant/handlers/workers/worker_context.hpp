@@ -57,7 +57,8 @@ public:
     // Stores that Boomstream has rejected the course's key.
     async::task<void> record_rejected_key(std::int64_t course_id, std::string message);
     // A working key is stored at most every two seconds. These two remember when it was.
-    void remember_key_health(const std::set<std::int64_t>& good, const std::set<std::int64_t>& bad);
+    void remember_key_health(
+        const std::set<std::int64_t>& healthy_courses, const std::set<std::int64_t>& rejected_courses);
     std::set<std::int64_t> recently_healthy_courses() const;
 
     const async::executor executor;

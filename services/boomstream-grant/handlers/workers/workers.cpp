@@ -52,8 +52,8 @@ async::task<std::chrono::microseconds> workers::poll_queue(work_queue& queue)
         if (!has_work)
             co_return context_.settings.idle_poll();
     }
-    const bool more = co_await run_round(queue);
-    if (more)
+    const bool has_more_work = co_await run_round(queue);
+    if (has_more_work)
         co_return std::chrono::microseconds(0);
     co_return queue.retry_in.count() > 0 ? std::min(queue.retry_in, poll) : poll;
 }
@@ -84,7 +84,7 @@ async::task<bool> workers::run_round(work_queue& queue)
         throw;
     }
     const int started = static_cast<int>(round.claimed.calls.size());
-    const bool more_calls = round.claimed.more;
+    const bool more_calls = round.claimed.has_more;
     for (const auto& claimed : round.claimed.calls)
         queue.scheduler.record_call(claimed.course_id);
     start_calls(std::move(round.claimed.calls));

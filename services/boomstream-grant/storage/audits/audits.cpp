@@ -21,7 +21,7 @@
 namespace coursegate::boomstream_grant {
 
 BOOST_DESCRIBE_STRUCT(
-    local_buyer, (), (buyer_id, user_id, state, settled, ends_at, activations_left, max_activations))
+    local_buyer, (), (buyer_id, user_id, state, is_settled, ends_at, activations_left, max_activations))
 
 using db::get;
 
@@ -109,7 +109,7 @@ constexpr db::statement read_clock{"access.read_clock", "select clock_timestamp(
 // An empty list of a foreign subscription must neither name nor repair its buyers. $5 is the digest of the key.
 constexpr db::statement select_local_buyers{"access.select_local_buyers", R"(
     select buyer_id, user_id, state, hash_ciphertext,
-      request_deadline is null and settled_at < $2 as settled,
+      request_deadline is null and settled_at < $2 as is_settled,
       activations_left, max_activations,
       -- Another course may use the same subscription; its own audit checks its buyers' expiry.
       -- An expiry that has not been sent to Boomstream is also skipped: it has its own call.
@@ -333,7 +333,7 @@ std::optional<audit_start> claim_next_audit(
             [&](const course_row& c) { return c.course_id == out.request.course_id; });
         std::string problem;
         if (course == courses.end())
-            problem = texts::say("This course is not connected to this site.");
+            problem = texts::msg("This course is not connected to this site.");
         else
             (void)decrypt_api_key(keys, *course, problem);
         if (!problem.empty()) {
@@ -396,11 +396,11 @@ std::vector<finding> compare_buyer_list(db::transaction& tx, const base::keyring
 {
     if (!listed.empty())
         record_seen_subscription(tx, course.course_id, key_digest_of(course), subscription);
-    const auto ours = load_local_buyers(tx, keys, subscription, course, requested_at);
-    auto out = compare_buyers(ours, listed);
+    const auto local_buyers = load_local_buyers(tx, keys, subscription, course, requested_at);
+    auto out = compare_buyers(local_buyers, listed);
     if (!listed.empty() && recover_lost_codes(tx, keys, subscription, out))
         out = compare_buyers(load_local_buyers(tx, keys, subscription, course, requested_at), listed);
-    record_activations(tx, ours, listed);
+    record_activations(tx, local_buyers, listed);
     if (!listed.empty() || load_sightings(tx, course)[subscription] == sighting::current_key)
         save_external_buyers(tx, keys, course.course_id, subscription, out);
     return out;
@@ -465,22 +465,22 @@ int repair_findings(db::transaction& tx, const std::vector<finding>& findings, c
             students.push_back(*f.user_id);
     tx.exec(lock_students, students);
 
-    int done = 0;
+    int repair_count = 0;
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::missing); !ids.empty()) {
         const auto rows = tx.exec(mark_missing_gone, ids);
-        done += static_cast<int>(rows.size());
+        repair_count += static_cast<int>(rows.size());
         std::vector<base::uuid> without_buyer;
         for (const auto& row : rows)
             without_buyer.push_back(get<base::uuid>(row, "user_id"));
         mark_users_dirty(tx, without_buyer, student_rank::backfill); // finds open grants without a buyer
     }
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::wrong_expiry); !ids.empty())
-        done += static_cast<int>(tx.exec(extend_buyers, ids, course.ends_at).affected_rows());
+        repair_count += static_cast<int>(tx.exec(extend_buyers, ids, course.ends_at).affected_rows());
     if (const auto ids = buyer_ids_of_kind(findings, finding_kind::extra); !ids.empty())
-        done += static_cast<int>(tx.exec(close_again, ids, course.course_id).affected_rows());
-    if (done > 0)
+        repair_count += static_cast<int>(tx.exec(close_again, ids, course.course_id).affected_rows());
+    if (repair_count > 0)
         tx.wake_after_commit(backfill_topic);
-    return done;
+    return repair_count;
 }
 
 void finish_audit(
@@ -490,16 +490,16 @@ void finish_audit(
         result.wrong_expiry_count, result.repaired, result.findings, result.failed, request.claim);
     if (rows.empty())
         return; // the claim expired and another instance took the audit
-    events::audit_completed done;
-    done.request_id = request.request_id;
-    done.course_id = request.course_id;
-    done.dry_run = request.dry_run;
-    done.missing = result.missing;
-    done.extra = result.extra;
-    done.wrong_expiry_count = result.wrong_expiry_count;
-    done.repaired = result.repaired;
-    done.finished_at = get<base::time_point>(rows[0], "finished_at");
-    outbox::add(tx, service_name, done);
+    events::audit_completed event;
+    event.request_id = request.request_id;
+    event.course_id = request.course_id;
+    event.dry_run = request.dry_run;
+    event.missing = result.missing;
+    event.extra = result.extra;
+    event.wrong_expiry_count = result.wrong_expiry_count;
+    event.repaired = result.repaired;
+    event.finished_at = get<base::time_point>(rows[0], "finished_at");
+    outbox::add(tx, service_name, event);
     if (!result.failed) {
         delete_obsolete_findings(tx, request.course_id); // an event may have been lost
         const int still_missing =

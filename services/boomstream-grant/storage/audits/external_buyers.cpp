@@ -24,9 +24,9 @@ constexpr db::statement select_external_buyers{"access.select_external_buyers",
 constexpr db::statement insert_found{"access.insert_found", R"(
     insert into external_buyers as f (external_buyer_id, course_id, subscription_code, hash_hmac,
       hash_ciphertext, email, ends_at, activations_left)
-    select t.id, $1, $2, t.hmac, t.box, t.email, t.ends_at, nullif(t.n, -1)
+    select t.id, $1, $2, t.hmac, t.ciphertext, t.email, t.ends_at, nullif(t.n, -1)
     from unnest($3::uuid[], $4::bytea[], $5::bytea[], $6::text[], $7::timestamptz[], $8::bigint[])
-      as t (id, hmac, box, email, ends_at, n)
+      as t (id, hmac, ciphertext, email, ends_at, n)
     order by t.hmac
     on conflict (subscription_code, hash_hmac) do update
     set email = excluded.email,
@@ -138,33 +138,33 @@ base::encryption_context encryption_context(const std::string& external_buyer_id
 void save_external_buyers(db::transaction& tx, const base::keyring& keys, std::int64_t course_id,
     const std::string& subscription, const std::vector<finding>& findings)
 {
-    std::set<std::string> there;
+    std::set<std::string> listed_hmacs;
     std::vector<base::uuid> ids;
-    std::vector<std::string> hmacs, boxes, emails;
+    std::vector<std::string> hmacs, ciphertexts, emails;
     std::vector<std::optional<base::time_point>> ends;
-    std::vector<std::int64_t> left;
+    std::vector<std::int64_t> activations_left;
     for (const auto& finding : findings) {
         if (finding.external == nullptr)
             continue;
         auto hmac = keys.hmac("foreign_buyer", finding.external->hash.expose());
-        there.insert(hmac);
+        listed_hmacs.insert(hmac);
         ids.push_back(base::new_uuid());
         const auto row = base::to_string(ids.back());
-        boxes.push_back(keys.encrypt(encryption_context(row), finding.external->hash));
+        ciphertexts.push_back(keys.encrypt(encryption_context(row), finding.external->hash));
         hmacs.push_back(std::move(hmac));
         emails.push_back(finding.email);
         ends.push_back(finding.external->ends_at);
-        left.push_back(finding.external->activations_left.value_or(-1));
+        activations_left.push_back(finding.external->activations_left.value_or(-1));
     }
-    std::vector<base::uuid> gone;
+    std::vector<base::uuid> unlisted_ids;
     for (const auto& row : tx.exec(select_external_buyers, subscription))
-        if (!there.contains(db::get_bytes(row, "hash_hmac")))
-            gone.push_back(get<base::uuid>(row, "external_buyer_id"));
-    if (!gone.empty())
-        tx.exec(delete_external, gone);
+        if (!listed_hmacs.contains(db::get_bytes(row, "hash_hmac")))
+            unlisted_ids.push_back(get<base::uuid>(row, "external_buyer_id"));
+    if (!unlisted_ids.empty())
+        tx.exec(delete_external, unlisted_ids);
     if (!ids.empty())
         tx.exec(insert_found, course_id, subscription, ids, db::bytea_array_param(hmacs),
-            db::bytea_array_param(boxes), emails, db::timestamp_array(ends), left);
+            db::bytea_array_param(ciphertexts), emails, db::timestamp_array(ends), activations_left);
 }
 
 int ignore_external_buyers(db::transaction& tx, std::int64_t course_id)
@@ -178,17 +178,17 @@ std::string import_external_buyer(
     tx.exec(insert_student, request.user_id);
     const auto student = tx.exec(lock_student, request.user_id);
     if (student.empty())
-        return std::string(texts::say("The student was not found."));
+        return std::string(texts::msg("The student was not found."));
     const auto found = tx.exec(select_one, request.external_buyer_id, course.course_id, request.user_id);
     if (found.empty())
         return std::string(
-            texts::say("This buyer is no longer listed in Boomstream or has already been imported."));
+            texts::msg("This buyer is no longer listed in Boomstream or has already been imported."));
     const auto subscription = get<std::string>(found[0], "subscription_code");
     const auto row = base::to_string(request.external_buyer_id);
     const auto hash = keys.decrypt(encryption_context(row), db::get_bytes(found[0], "hash_ciphertext"));
     if (!hash.has_value())
         return std::string(
-            texts::say("The access code of this buyer cannot be decrypted (it was encrypted with a different "
+            texts::msg("The access code of this buyer cannot be decrypted (it was encrypted with a different "
                        "SECRET_KEY). Compare with Boomstream again."));
 
     std::string media;
@@ -200,13 +200,13 @@ std::string import_external_buyer(
         lessons.push_back(get<std::int64_t>(lesson, "lesson_id"));
     }
     if (lessons.empty())
-        return std::string(texts::say("No lesson in this course uses this subscription."));
+        return std::string(texts::msg("No lesson in this course uses this subscription."));
     // Boomstream's list does not name a buyer's video. Where it may be one of several, no grant uses the buyer, and
     // the next plan deletes it.
     const auto videos = get<std::vector<std::string>>(found[0], "single_videos");
     const std::string scope = videos.size() == 1 ? videos.front() : whole_group;
     if (request.keep && !videos.empty() && lessons.size() > 1)
-        return std::string(texts::say(
+        return std::string(texts::msg(
             "Boomstream does not report which video this buyer can watch. Unlock that lesson manually, then "
             "apply the access rules."));
 
@@ -214,7 +214,7 @@ std::string import_external_buyer(
     const bool is_own = get<bool>(
         tx.exec(is_students_own, request.user_id, subscription, db::bytea_param(hmac))[0], "is_own");
     if (!is_own && get<bool>(found[0], "has_coming"))
-        return std::string(texts::say(
+        return std::string(texts::msg(
             "Access to this subscription is still being granted to the student. Import this buyer when that "
             "finishes."));
     if (!is_own) {

@@ -60,13 +60,13 @@ void request_lost_code_audit(db::transaction& tx, std::int64_t course_id)
 bool recover_lost_codes(db::transaction& tx, const base::keyring& keys, const std::string& subscription,
     const std::vector<finding>& findings)
 {
-    std::map<std::string, std::vector<base::uuid>> lost; // by email address
+    std::map<std::string, std::vector<base::uuid>> buyers_without_code; // by email address
     for (const auto& row : tx.exec(take_lost_codes, subscription)) {
         const auto id = db::get<base::uuid>(row, "buyer_id");
         auto email = db::get<std::string>(row, "email");
         if (db::get<bool>(row, "uses_alias_email"))
             email = alias_email(id, db::get<std::string>(row, "alias_domain"), email);
-        lost[base::to_lower(email)].push_back(id);
+        buyers_without_code[base::to_lower(email)].push_back(id);
     }
     std::map<std::string, std::vector<base::secret>> unknown;
     for (const auto& f : findings)
@@ -74,7 +74,7 @@ bool recover_lost_codes(db::transaction& tx, const base::keyring& keys, const st
             unknown[base::to_lower(f.email)].push_back(f.external->hash);
 
     bool has_found = false;
-    for (const auto& [email, ids] : lost) {
+    for (const auto& [email, ids] : buyers_without_code) {
         const auto& codes = unknown[email];
         if (codes.size() > ids.size())
             continue; // somebody else has added one of them, so the author decides

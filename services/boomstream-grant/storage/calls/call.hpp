@@ -31,7 +31,7 @@ struct call
     call_priority priority = call_priority::fresh;
     std::string scope = whole_group;
     // A grant that needs the buyer is confirmed already: a rotation, a repair, or a video added to an unlocked lesson.
-    bool replaces = false;
+    bool is_replacement = false;
     bool is_repeat = false; // an `extend` that is sent as addbuyer: see stalled_players.hpp
     access request;         // for a revoke only key, subscription and hash count
     course_slot slot{};
@@ -40,7 +40,7 @@ struct call
 
 struct call_outcome
 {
-    call made;
+    boomstream_grant::call call;
     std::optional<call_error> error;         // nullopt: it succeeded
     std::optional<base::time_point> ends_at; // as returned by Boomstream
     std::optional<int> activations_left{};   // as returned by Boomstream

@@ -135,7 +135,7 @@ constexpr db::statement mark_unknown{"access.mark_unknown", R"(
 // A buyer that is wrongly taken for gone would never be deleted, so a refusal that names the video does not count.
 bool is_buyer_unknown(const call_outcome& result)
 {
-    return result.made.kind == call_kind::extend && !result.made.is_repeat && result.error->needs_person &&
+    return result.call.kind == call_kind::extend && !result.call.is_repeat && result.error->needs_person &&
            !boomstream::is_video_not_found(result.error->message);
 }
 
@@ -147,7 +147,7 @@ db::record with_call_key(const call& sent, db::record columns = {})
 
 void add_success(db::bulk_write& writes, const call_outcome& result)
 {
-    const auto& sent = result.made;
+    const auto& sent = result.call;
     switch (sent.kind) {
     case call_kind::grant:
         writes.add(retire_replaced, with_call_key(sent));
@@ -174,13 +174,13 @@ void lock_and_update_buyers(db::transaction& tx, const std::vector<call_outcome>
     std::vector<base::uuid> user_ids;
     std::vector<const call_outcome*> without_effect;
     for (const auto& result : results) {
-        user_ids.push_back(result.made.user_id);
+        user_ids.push_back(result.call.user_id);
         if (!result.error)
             add_success(writes, result);
         else if (is_buyer_unknown(result))
-            writes.add(mark_buyers_missing, with_call_key(result.made, {{"reason", result.error->message}}));
+            writes.add(mark_buyers_missing, with_call_key(result.call, {{"reason", result.error->message}}));
         else if (result.error->code == outcome::unknown)
-            writes.add(mark_unknown, with_call_key(result.made, {{"reason", result.error->message}}));
+            writes.add(mark_unknown, with_call_key(result.call, {{"reason", result.error->message}}));
         else
             without_effect.push_back(&result);
     }
@@ -193,11 +193,12 @@ void lock_and_update_buyers(db::transaction& tx, const std::vector<call_outcome>
 // In a fixed order, so that two instances cannot deadlock.
 void record_sightings(db::transaction& tx, const std::vector<call_outcome>& results)
 {
-    std::set<std::tuple<std::int64_t, std::string, std::string>> seen;
+    std::set<std::tuple<std::int64_t, std::string, std::string>> sightings;
     for (const auto& result : results)
-        if (!result.error && result.made.kind == call_kind::grant && !result.made.unproven_key.empty())
-            seen.emplace(result.made.course_id, result.made.request.subscription, result.made.unproven_key);
-    for (const auto& [course_id, subscription, key_digest] : seen)
+        if (!result.error && result.call.kind == call_kind::grant && !result.call.unproven_key.empty())
+            sightings.emplace(
+                result.call.course_id, result.call.request.subscription, result.call.unproven_key);
+    for (const auto& [course_id, subscription, key_digest] : sightings)
         record_seen_subscription(tx, course_id, key_digest, subscription);
 }
 
@@ -209,15 +210,15 @@ key_health_changes record_key_health(db::transaction& tx, const std::vector<call
     for (const auto& result : results)
         if (!result.error ||
             result.error->code == outcome::rejected) // even a rejection proves that the key works
-            changes.good.insert(result.made.course_id);
+            changes.healthy.insert(result.call.course_id);
         else if (result.error->code == outcome::misconfigured) {
-            changes.bad.insert(result.made.course_id);
-            errors[result.made.course_id] = result.error->message;
+            changes.rejected.insert(result.call.course_id);
+            errors[result.call.course_id] = result.error->message;
         }
-    std::erase_if(changes.good, [&](std::int64_t course_id) {
-        return changes.bad.contains(course_id) || recently_healthy.contains(course_id);
+    std::erase_if(changes.healthy, [&](std::int64_t course_id) {
+        return changes.rejected.contains(course_id) || recently_healthy.contains(course_id);
     });
-    record_api_key_health(tx, changes.good, errors);
+    record_api_key_health(tx, changes.healthy, errors);
     return changes;
 }
 
@@ -228,7 +229,7 @@ key_health_changes save_call_results(db::transaction& tx, const std::vector<call
 {
     lock_and_update_buyers(tx, results);
     const auto has_added_devices = [](const call_outcome& result) {
-        return !result.error && result.made.request.activations;
+        return !result.error && result.call.request.activations;
     };
     if (std::ranges::any_of(results, has_added_devices))
         finish_device_renewals(tx);

@@ -13,7 +13,7 @@ namespace coursegate::boomstream_grant {
 // The courses whose keys were recorded as working, and as rejected.
 struct key_health_changes
 {
-    std::set<std::int64_t> good, bad;
+    std::set<std::int64_t> healthy, rejected;
 };
 
 // Waits for the students' locks. The keys of `recently_healthy` courses are not recorded as working again, because a

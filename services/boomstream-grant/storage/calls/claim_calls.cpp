@@ -72,7 +72,7 @@ constexpr db::statement select_call_parameters{"access.select_call_parameters", 
           and o.scope = b.scope
           and o.state = 'live'
         offset 0
-      ) as replaces
+      ) as is_replacement
     from buyers b
     left join accounts.v_users u using (user_id)
     left join subscription_lists l using (subscription_code)
@@ -122,7 +122,7 @@ const std::string mark_in_flight_sql = fmt::format(R"(
     from unnest($1::uuid[], $2::bigint[]) as t (buyer_id, call_number)
     where b.buyer_id = t.buyer_id and b.call_number = t.call_number and {}
     returning b.buyer_id, b.call_number, b.uses_alias_email, b.alias_domain)",
-    is_turn_of_buyer());
+    buyer_is_unblocked());
 const db::statement mark_in_flight{"access.mark_in_flight", mark_in_flight_sql};
 
 // Drops buyers whose code can't be decrypted, or that never had one (rows from before this daemon made
@@ -229,7 +229,7 @@ void read_call_columns(const pqxx::row& row, call& due_call)
 {
     due_call.is_repeat = due_call.kind == call_kind::extend && get<bool>(row, "is_repeat");
     due_call.request.media = get_optional<std::string>(row, "group_video").value_or(due_call.request.media);
-    due_call.replaces = get<bool>(row, "replaces");
+    due_call.is_replacement = get<bool>(row, "is_replacement");
     due_call.request.ends_at = get<base::time_point>(row, "ends_at");
     due_call.request.email = get_optional<std::string>(row, "email").value_or("");
     if (const auto devices = get_optional<int>(row, "activations");
@@ -239,21 +239,21 @@ void read_call_columns(const pqxx::row& row, call& due_call)
 
 // A call whose buyer has changed meanwhile is left out.
 std::vector<call> mark_calls_claimed(db::transaction& tx, const std::vector<base::uuid>& ready,
-    std::map<base::uuid, call>& chosen, const claim_options& options)
+    std::map<base::uuid, call>& calls_by_buyer, const claim_options& options)
 {
     const std::int64_t claim_ms = options.duration.count();
     std::vector<base::uuid> without_email, added;
     std::vector<std::int64_t> call_numbers;
     for (const auto& buyer_id : ready) {
-        call_numbers.push_back(chosen.at(buyer_id).call_number);
-        if (!is_usable_email(chosen.at(buyer_id).request.email))
+        call_numbers.push_back(calls_by_buyer.at(buyer_id).call_number);
+        if (!is_usable_email(calls_by_buyer.at(buyer_id).request.email))
             without_email.push_back(buyer_id);
     }
     std::vector<call> out;
     for (const auto& row :
         tx.exec(mark_in_flight, ready, call_numbers, claim_ms, options.placeholder_domain, without_email))
     {
-        auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
+        auto& due_call = calls_by_buyer.at(get<base::uuid>(row, "buyer_id"));
         due_call.call_number = get<int>(row, "call_number");
         due_call.request.has_alias = get<bool>(row, "uses_alias_email");
         if (due_call.request.has_alias)
@@ -271,25 +271,25 @@ std::vector<call> mark_calls_claimed(db::transaction& tx, const std::vector<base
 // Takes at most one call per (student, subscription, scope). The result is keyed by buyer.
 std::map<base::uuid, call> choose_calls(std::vector<call> candidates, int limit, course_limiter& limiter)
 {
-    std::set<std::tuple<base::uuid, std::string, std::string>> taken;
-    std::map<base::uuid, call> chosen;
+    std::set<std::tuple<base::uuid, std::string, std::string>> claimed_scopes;
+    std::map<base::uuid, call> calls_by_buyer;
     for (auto& due_call : candidates) {
-        if (std::ssize(chosen) == limit)
+        if (std::ssize(calls_by_buyer) == limit)
             break;
         due_call.slot = limiter.try_acquire(due_call.course_id, due_call.priority);
         if (due_call.slot &&
-            taken.emplace(due_call.user_id, due_call.request.subscription, due_call.scope).second)
-            chosen.emplace(due_call.buyer_id, std::move(due_call));
+            claimed_scopes.emplace(due_call.user_id, due_call.request.subscription, due_call.scope).second)
+            calls_by_buyer.emplace(due_call.buyer_id, std::move(due_call));
     }
-    return chosen;
+    return calls_by_buyer;
 }
 
 // Locks the students and fills in the calls' parameters. Returns the buyers whose calls can be sent.
 std::vector<base::uuid> prepare_calls(db::transaction& tx, const base::keyring& keys,
-    const callable_courses& courses, call_priority priority, std::map<base::uuid, call>& chosen)
+    const callable_courses& courses, call_priority priority, std::map<base::uuid, call>& calls_by_buyer)
 {
     std::vector<base::uuid> users, buyer_ids;
-    for (const auto& [buyer_id, due_call] : chosen) {
+    for (const auto& [buyer_id, due_call] : calls_by_buyer) {
         users.push_back(due_call.user_id);
         buyer_ids.push_back(buyer_id);
     }
@@ -299,7 +299,7 @@ std::vector<base::uuid> prepare_calls(db::transaction& tx, const base::keyring& 
 
     std::vector<base::uuid> ready, outdated, codeless, postponed;
     for (const auto& row : tx.exec(select_call_parameters, buyer_ids)) {
-        auto& due_call = chosen.at(get<base::uuid>(row, "buyer_id"));
+        auto& due_call = calls_by_buyer.at(get<base::uuid>(row, "buyer_id"));
         if (!locked.contains(due_call.user_id))
             continue;
         read_call_columns(row, due_call);
@@ -344,7 +344,7 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
     if (std::ranges::all_of(courses, &course_row::writes_paused))
         return {};
     if (options.max_calls == 0)
-        return {.calls = {}, .more = true};
+        return {.calls = {}, .has_more = true};
 
     const auto priority = options.priority;
     callable_courses callable;
@@ -364,13 +364,13 @@ claimed_calls claim_calls(db::transaction& tx, const base::keyring& keys,
         return {};
 
     claimed_calls out;
-    auto chosen = choose_calls(due, options.max_calls, options.limiter);
-    if (const auto ready = prepare_calls(tx, keys, callable, priority, chosen); !ready.empty())
-        out.calls = mark_calls_claimed(tx, ready, chosen, options);
+    auto calls_by_buyer = choose_calls(due, options.max_calls, options.limiter);
+    if (const auto ready = prepare_calls(tx, keys, callable, priority, calls_by_buyer); !ready.empty())
+        out.calls = mark_calls_claimed(tx, ready, calls_by_buyer, options);
     const bool has_backlog = std::ssize(due) >= options.max_calls;
     if (has_backlog && priority == call_priority::fresh)
         defer_bulk_calls(tx, course_ids);
-    out.more = has_backlog || out.calls.size() < due.size();
+    out.has_more = has_backlog || out.calls.size() < due.size();
     return out;
 }
 

@@ -22,7 +22,7 @@ struct claim_options
 struct claimed_calls
 {
     std::vector<call> calls;
-    bool more = false; // something due may be left
+    bool has_more = false; // something due may be left
 };
 
 // Claims calls that are due in one queue. No call of a student's buyer goes out in any other way. Courses whose key does

@@ -103,19 +103,19 @@ constexpr db::statement renew_buyers{"access.renew_buyers", R"(
 
 } // namespace
 
-void record_activations(
-    db::transaction& tx, const std::vector<local_buyer>& ours, const std::vector<listed_buyer>& theirs)
+void record_activations(db::transaction& tx, const std::vector<local_buyer>& local_buyers,
+    const std::vector<listed_buyer>& listed_buyers)
 {
-    std::unordered_map<std::string, int> left;
-    left.reserve(theirs.size());
-    for (const auto& t : theirs)
+    std::unordered_map<std::string, int> activations_by_code;
+    activations_by_code.reserve(listed_buyers.size());
+    for (const auto& t : listed_buyers)
         if (t.activations_left)
-            left.emplace(t.hash.expose(), *t.activations_left);
+            activations_by_code.emplace(t.hash.expose(), *t.activations_left);
     std::vector<base::uuid> ids, students;
     std::vector<std::int64_t> numbers;
-    for (const auto& buyer : ours) {
-        const auto now = left.find(buyer.hash.expose());
-        if (buyer.state != buyer_state::live || !buyer.settled || now == left.end() ||
+    for (const auto& buyer : local_buyers) {
+        const auto now = activations_by_code.find(buyer.hash.expose());
+        if (buyer.state != buyer_state::live || !buyer.is_settled || now == activations_by_code.end() ||
             buyer.activations_left == now->second)
             continue;
         ids.push_back(buyer.buyer_id);
@@ -139,10 +139,10 @@ std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& t
         if (c.key_works)
             ids.push_back(c.course_id);
     for (const auto& row : tx.exec(select_without_limit, ids)) {
-        unknown_device_limit one;
-        one.course_id = get<std::int64_t>(row, "course_id");
+        unknown_device_limit unknown_limit;
+        unknown_limit.course_id = get<std::int64_t>(row, "course_id");
         const auto id = get<base::uuid>(row, "buyer_id");
-        auto& buyer = one.buyer;
+        auto& buyer = unknown_limit.buyer;
         buyer.subscription = get<std::string>(row, "subscription_code");
         buyer.media = get<std::string>(row, "boom_media");
         buyer.email = get<std::string>(row, "email");
@@ -152,11 +152,11 @@ std::vector<unknown_device_limit> claim_unknown_device_limits(db::transaction& t
             hash.has_value())
             buyer.hash = std::move(*hash);
         const auto course = std::find_if(courses.begin(), courses.end(),
-            [&](const course_row& c) { return c.course_id == one.course_id; });
+            [&](const course_row& c) { return c.course_id == unknown_limit.course_id; });
         std::string problem;
         buyer.api_key = decrypt_api_key(keys, *course, problem);
         if (tx.exec(postpone_limit_fetch, buyer.subscription).affected_rows() == 1 && !buyer.api_key.empty())
-            out.push_back(std::move(one));
+            out.push_back(std::move(unknown_limit));
     }
     return out;
 }

@@ -24,8 +24,8 @@ inline constexpr int default_activations = 20;
 
 // Stores the activations that Boomstream lists for our buyers. Skips buyers that were not settled before the
 // list was requested, because the list may be older than our last call. Locks the students concerned.
-void record_activations(
-    db::transaction& tx, const std::vector<local_buyer>& ours, const std::vector<listed_buyer>& theirs);
+void record_activations(db::transaction& tx, const std::vector<local_buyer>& local_buyers,
+    const std::vector<listed_buyer>& listed_buyers);
 
 // A subscription whose number of activations is needed, because it has new buyers without activations.
 struct unknown_device_limit

@@ -88,7 +88,7 @@ const std::string select_due_calls_sql = fmt::format(R"(
       for update of b skip locked
     ) d
     order by rank, due_at, position)",
-    course_allows_call, api_key_works, is_turn_of_buyer(), email_is_decided);
+    course_allows_call, api_key_works, buyer_is_unblocked(), email_is_decided);
 const db::statement select_due_calls{"access.select_due_calls", select_due_calls_sql, db::plan_each_call};
 
 constexpr db::statement select_pending_work{"access.select_pending_work", R"(
@@ -131,7 +131,7 @@ constexpr db::statement retry_waiting_calls{"access.retry_waiting_calls", R"(
 
 } // namespace
 
-std::string is_turn_of_buyer()
+std::string buyer_is_unblocked()
 {
     return fmt::format("{} and {}", no_call_in_flight, code_awaits_no_deletion);
 }

@@ -7,7 +7,7 @@
 namespace coursegate::boomstream_grant {
 
 // An SQL condition on the buyer `b`: no other call for its scope has to end first.
-std::string is_turn_of_buyer();
+std::string buyer_is_unblocked();
 
 // Locks and returns up to `limit` due calls of each course, most urgent first. `is_connected` has one element for each
 // course, and is false for a paused one. Columns: buyer_id, user_id, course_id, subscription_code, boom_media, scope,

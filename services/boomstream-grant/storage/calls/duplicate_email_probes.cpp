@@ -135,9 +135,9 @@ void save_email_probe_result(db::transaction& tx, const email_probe& probe, bool
 }
 
 void release_email_probe(
-    db::transaction& tx, const email_probe& probe, std::optional<std::chrono::milliseconds> again)
+    db::transaction& tx, const email_probe& probe, std::optional<std::chrono::milliseconds> retry_in)
 {
-    const auto ms = again ? std::optional<std::int64_t>(again->count()) : std::nullopt;
+    const auto ms = retry_in ? std::optional<std::int64_t>(retry_in->count()) : std::nullopt;
     tx.exec(end_attempt, probe.course_id, probe.subscription_code, probe.claim_count, probe.failures, ms);
 }
 

@@ -40,10 +40,10 @@ bool is_email_probe_due_soon(db::transaction& tx);
 // False: another instance has the probe now, or writes were paused.
 bool renew_email_probe_claim(db::transaction& tx, const email_probe& probe, std::chrono::milliseconds claim);
 
-// These two change nothing if the claim was lost. Without `again` the probe is over.
+// These two change nothing if the claim was lost. Without `retry_in` the probe is over.
 void save_email_probe_result(db::transaction& tx, const email_probe& probe, bool allows_duplicate_email);
 void release_email_probe(
-    db::transaction& tx, const email_probe& probe, std::optional<std::chrono::milliseconds> again);
+    db::transaction& tx, const email_probe& probe, std::optional<std::chrono::milliseconds> retry_in);
 
 // Wakes this process's loop for them after the commit.
 void wake_email_probes(db::transaction& tx);

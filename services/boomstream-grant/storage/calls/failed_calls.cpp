@@ -56,7 +56,7 @@ std::map<base::uuid, attempt_counts> load_attempt_counts(
 {
     std::vector<base::uuid> ids;
     for (const auto* result : calls)
-        ids.push_back(result->made.buyer_id);
+        ids.push_back(result->call.buyer_id);
     std::map<base::uuid, attempt_counts> out;
     for (const auto& row : tx.exec(select_attempts, ids))
         out[db::get<base::uuid>(row, "buyer_id")] = {db::get<int>(row, "failures"),
@@ -74,7 +74,7 @@ std::optional<base::time_point> next_retry_time(const call_outcome& result, cons
         return attempts.now +
                result.error->wait.value_or(backoff_after_unsent(attempts.unsent + 1, random_jitter()));
     if (result.is_final &&
-        !result.made.replaces) // an unlocked lesson has no failed grant that a person could try again
+        !result.call.is_replacement) // an unlocked lesson has no failed grant that a person could try again
         return std::nullopt;
     if (attempts.awaits_video) // the check of the video resumes it, so its students do not use up the budget
         return attempts.now + std::chrono::days(1);
@@ -90,7 +90,7 @@ void record_failed_calls(db::transaction& tx, const std::vector<const call_outco
     auto attempts = load_attempt_counts(tx, results);
     db::bulk_write writes{release_calls};
     for (const auto* result : results) {
-        const auto& sent = result->made;
+        const auto& sent = result->call;
         const auto& error = *result->error;
         writes.add(release_calls,
             {{"buyer_id", sent.buyer_id}, {"call_number", sent.call_number},

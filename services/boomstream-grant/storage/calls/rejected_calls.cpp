@@ -46,8 +46,8 @@ void resume_rejected_calls(db::transaction& tx, const std::vector<call_outcome>&
 {
     std::vector<std::int64_t> recovered;
     for (const auto& result : results)
-        if (!result.error && result.made.kind == call_kind::grant && result.made.call_number > 2)
-            recovered.push_back(result.made.course_id);
+        if (!result.error && result.call.kind == call_kind::grant && result.call.call_number > 2)
+            recovered.push_back(result.call.course_id);
     if (!recovered.empty())
         tx.exec(expedite_rejected_calls, recovered);
 }

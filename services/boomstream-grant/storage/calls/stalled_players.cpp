@@ -100,18 +100,18 @@ void repair_playback(db::transaction& tx, const base::uuid& user_id, std::int64_
 void record_repeated_calls(db::transaction& tx, const std::vector<call_outcome>& results)
 {
     for (const auto& result : results) {
-        const auto& made = result.made;
+        const auto& call = result.call;
         // Nobody waits for a backfill update, and there may be a million of them.
-        const bool is_awaited = made.is_repeat || made.priority == call_priority::fresh;
-        if (made.kind != call_kind::extend || !is_awaited || made.request.activations)
+        const bool is_awaited = call.is_repeat || call.priority == call_priority::fresh;
+        if (call.kind != call_kind::extend || !is_awaited || call.request.activations)
             continue;
         bool has_side_effect = result.error && result.error->code == outcome::other_code;
         if (result.activations_left)
             for (const auto& row :
-                tx.exec(record_reported_devices, made.buyer_id, made.call_number, *result.activations_left))
+                tx.exec(record_reported_devices, call.buyer_id, call.call_number, *result.activations_left))
                 has_side_effect = db::get<bool>(row, "has_risen");
-        if (made.is_repeat && has_side_effect)
-            tx.exec(stop_repeats, made.course_id, made.request.subscription);
+        if (call.is_repeat && has_side_effect)
+            tx.exec(stop_repeats, call.course_id, call.request.subscription);
     }
 }
 

@@ -97,7 +97,7 @@ constexpr db::statement claim_due_probes{"access.claim_due_probes", R"(
           limit 1
         )
       )
-    returning course_id, not ok as was_bad,
+    returning course_id, not ok as was_unhealthy,
       coalesce(
         (
           select subscription_code
@@ -181,21 +181,21 @@ void record_problems(db::transaction& tx, const std::map<std::int64_t, texts::ph
 
 } // namespace
 
-void record_api_key_health(
-    db::transaction& tx, const std::set<std::int64_t>& good, const std::map<std::int64_t, std::string>& bad)
+void record_api_key_health(db::transaction& tx, const std::set<std::int64_t>& healthy_courses,
+    const std::map<std::int64_t, std::string>& rejected_courses)
 {
-    std::set<std::int64_t> fine = good;
+    std::set<std::int64_t> still_healthy = healthy_courses;
     std::map<std::int64_t, texts::phrase> problems;
-    for (const auto& [id, text] : bad) {
-        fine.erase(id);
-        problems[id] = {texts::say("Boomstream rejected the API key for this course. Pending videos unlock "
+    for (const auto& [id, text] : rejected_courses) {
+        still_healthy.erase(id);
+        problems[id] = {texts::msg("Boomstream rejected the API key for this course. Pending videos unlock "
                                    "automatically once the key works."),
             {{"response", text}}};
-        log::warning("Boomstream rejected the API key of a course", {{"course_id", id}, {"answer", text}});
+        log::warning("Boomstream rejected the API key of a course", {{"course_id", id}, {"response", text}});
     }
     record_problems(tx, problems);
-    if (!fine.empty()) {
-        const std::vector<std::int64_t> ids(fine.begin(), fine.end());
+    if (!still_healthy.empty()) {
+        const std::vector<std::int64_t> ids(still_healthy.begin(), still_healthy.end());
         mark_changed_courses(tx, tx.exec(mark_healthy, ids));
     }
 }
@@ -233,7 +233,7 @@ std::vector<key_probe> claim_key_probes(
             continue;
         key_probe probe;
         probe.course_id = id;
-        probe.was_bad = get<bool>(row, "was_bad");
+        probe.was_unhealthy = get<bool>(row, "was_unhealthy");
         std::string problem;
         probe.api_key = decrypt_api_key(keys, *course, problem);
         if (probe.api_key.empty())

@@ -13,10 +13,10 @@
 
 namespace coursegate::boomstream_grant {
 
-// Courses in `good` got a response. Courses in `bad` were rejected because of the key; the value is Boomstream's
+// Courses in `healthy_courses` got a response. Courses in `rejected_courses` were rejected because of the key; the value is Boomstream's
 // message. A bad course gets no calls except probes: after 1, 2, 4, … s, and then every 30 s.
-void record_api_key_health(
-    db::transaction& tx, const std::set<std::int64_t>& good, const std::map<std::int64_t, std::string>& bad);
+void record_api_key_health(db::transaction& tx, const std::set<std::int64_t>& healthy_courses,
+    const std::map<std::int64_t, std::string>& rejected_courses);
 
 // Marks courses as unhealthy, with a message for the author, if their key is missing or cannot be decrypted. Creates a
 // row for every course.
@@ -31,7 +31,7 @@ struct key_probe
     std::int64_t course_id = 0;
     base::secret api_key;
     std::string subscription; // empty: the course has none, so it counts as healthy without a call
-    bool was_bad = false;
+    bool was_unhealthy = false;
 };
 
 // Each is given to one instance.
@@ -45,7 +45,7 @@ bool are_writes_paused(db::transaction& tx);
 struct grant_backlog
 {
     int fresh = 0, backfill = 0; // grants not confirmed yet
-    int bad_courses = 0;
+    int unhealthy_courses = 0;
     // How long the oldest fresh grant has waited. Counts only grants that we or Boomstream delay, not those
     // behind a rejected key or a pause.
     std::chrono::seconds oldest{0};

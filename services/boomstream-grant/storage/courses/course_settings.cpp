@@ -134,7 +134,7 @@ std::vector<course_row> parse_course_rows(const pqxx::result& rows)
         auto course = db::read<course_row>(row);
         course.ends_at = get_optional<base::time_point>(row, "access_until").value_or(no_expiry_date());
         if (!row["boomstream_api_key_ciphertext"].is_null())
-            course.api_key_box = db::get_bytes(row, "boomstream_api_key_ciphertext");
+            course.api_key_ciphertext = db::get_bytes(row, "boomstream_api_key_ciphertext");
         course.reserved = courses::read_reservation(row);
         out.push_back(std::move(course));
     }

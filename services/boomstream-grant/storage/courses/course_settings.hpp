@@ -33,7 +33,7 @@ struct course_row
     bool connected = true;
     std::optional<std::string> default_subscription;
     base::time_point ends_at{};
-    std::string api_key_box;                          // empty: the author gave no key
+    std::string api_key_ciphertext;                   // empty: the author gave no key
     bool key_works = true;                            // provider_health.ok
     std::optional<base::time_point> key_dead_since{}; // as in course_settings
     bool writes_paused = false;                       // to Boomstream, for all courses, by an operator

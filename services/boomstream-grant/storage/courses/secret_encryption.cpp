@@ -16,12 +16,12 @@ base::encryption_context code_encryption_context(const std::string& buyer_id)
 }
 
 // Registers each key only once, because registering copies the list of registered secrets.
-void redact_in_logs(const std::string& box, const base::secret& key)
+void redact_in_logs(const std::string& ciphertext, const base::secret& key)
 {
     static std::mutex mutex;
-    static std::set<std::string> known;
+    static std::set<std::string> registered_keys;
     const std::lock_guard lock(mutex);
-    if (known.insert(box).second)
+    if (registered_keys.insert(ciphertext).second)
         log::register_secret(key);
 }
 
@@ -29,18 +29,19 @@ void redact_in_logs(const std::string& box, const base::secret& key)
 
 base::secret decrypt_api_key(const base::keyring& keys, const course_row& course, std::string& problem)
 {
-    if (course.api_key_box.empty()) {
-        problem = texts::say("No Boomstream API key is set for this course.");
+    if (course.api_key_ciphertext.empty()) {
+        problem = texts::msg("No Boomstream API key is set for this course.");
         return {};
     }
     const auto row = std::to_string(course.course_id);
-    auto key = keys.decrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, course.api_key_box);
+    auto key =
+        keys.decrypt({"catalog.courses", "boomstream_api_key_ciphertext", row}, course.api_key_ciphertext);
     if (key.has_value() && !key->empty()) {
-        redact_in_logs(course.api_key_box, *key);
+        redact_in_logs(course.api_key_ciphertext, *key);
         return std::move(*key);
     }
     problem =
-        texts::say("The Boomstream API key for this course cannot be decrypted (it was encrypted with a "
+        texts::msg("The Boomstream API key for this course cannot be decrypted (it was encrypted with a "
                    "different SECRET_KEY). Enter it again.");
     return {};
 }
@@ -68,10 +69,10 @@ std::string encrypt_access_code(
 }
 
 base::result<base::secret> decrypt_access_code(
-    const base::keyring& keys, const base::uuid& buyer_id, std::string_view box)
+    const base::keyring& keys, const base::uuid& buyer_id, std::string_view ciphertext)
 {
     const auto row = base::to_string(buyer_id);
-    return keys.decrypt(code_encryption_context(row), box);
+    return keys.decrypt(code_encryption_context(row), ciphertext);
 }
 
 base::secret usable_api_key(const base::keyring& keys, const course_row& course)

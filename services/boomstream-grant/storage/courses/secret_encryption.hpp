@@ -25,7 +25,7 @@ writable_courses decrypt_writable_keys(const base::keyring& keys, const std::vec
 std::string encrypt_access_code(
     const base::keyring& keys, const base::uuid& buyer_id, const base::secret& hash);
 base::result<base::secret> decrypt_access_code(
-    const base::keyring& keys, const base::uuid& buyer_id, std::string_view box);
+    const base::keyring& keys, const base::uuid& buyer_id, std::string_view ciphertext);
 
 // The message for people when decrypt_access_code() fails.
 inline constexpr const char* unreadable_code =

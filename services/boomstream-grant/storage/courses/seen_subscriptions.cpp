@@ -38,7 +38,7 @@ constexpr db::statement delete_former_sighting{"access.delete_former_sighting", 
 
 std::string key_digest_of(const course_row& course)
 {
-    return base::to_hex(base::sha256(course.api_key_box));
+    return base::to_hex(base::sha256(course.api_key_ciphertext));
 }
 
 std::map<std::string, sighting> load_sightings(db::transaction& tx, const course_row& course)

@@ -32,9 +32,9 @@ base::secret random_code()
 base::secret unused_code(db::transaction& tx, const base::keyring& keys)
 {
     static std::mutex mutex;
-    static std::vector<base::secret> stock;
+    static std::vector<base::secret> spare_codes;
     const std::lock_guard lock(mutex);
-    while (stock.empty()) {
+    while (spare_codes.empty()) {
         std::map<std::string, base::secret> found; // by HMAC
         std::vector<std::string> hmacs;
         for (int i = 0; i < code_pool_size; ++i) {
@@ -45,10 +45,10 @@ base::secret unused_code(db::transaction& tx, const base::keyring& keys)
         for (const auto& row : tx.exec(select_taken, db::bytea_array_param(hmacs)))
             found.erase(db::get_bytes(row, "hash_hmac"));
         for (auto& [hmac, code] : found)
-            stock.push_back(std::move(code));
+            spare_codes.push_back(std::move(code));
     }
-    auto out = std::move(stock.back());
-    stock.pop_back();
+    auto out = std::move(spare_codes.back());
+    spare_codes.pop_back();
     return out;
 }
 
@@ -75,11 +75,11 @@ const std::string& project_codes::project_of(std::int64_t course_id)
     return it->second;
 }
 
-project_code project_codes::choose_code(std::vector<known_code>& known, const base::uuid& buyer_id,
+project_code project_codes::choose_code(std::vector<known_code>& known_codes, const base::uuid& buyer_id,
     std::int64_t course_id, int boom_code_version, const std::string& purpose)
 {
-    base::secret chosen;
-    for (const auto& existing : known) {
+    base::secret chosen_code;
+    for (const auto& existing : known_codes) {
         if (existing.boom_code_version != boom_code_version || existing.purpose != purpose)
             continue;
         const bool same_project =
@@ -87,18 +87,18 @@ project_code project_codes::choose_code(std::vector<known_code>& known, const ba
             (!project_of(course_id).empty() && project_of(existing.course_id) == project_of(course_id));
         if (!same_project)
             continue;
-        if (auto code = decrypt_access_code(keys_, existing.buyer_id, existing.box);
+        if (auto code = decrypt_access_code(keys_, existing.buyer_id, existing.ciphertext);
             code.has_value() && !code->empty())
         {
-            chosen = std::move(*code);
+            chosen_code = std::move(*code);
             break;
         }
     }
-    if (chosen.empty())
-        chosen = unused_code(tx_, keys_);
-    project_code out{encrypt_access_code(keys_, buyer_id, chosen), hmac_of_code(keys_, chosen),
+    if (chosen_code.empty())
+        chosen_code = unused_code(tx_, keys_);
+    project_code out{encrypt_access_code(keys_, buyer_id, chosen_code), hmac_of_code(keys_, chosen_code),
         key_digest_of(*std::ranges::find(courses_, course_id, &course_row::course_id))};
-    known.push_back({buyer_id, course_id, boom_code_version, out.box, purpose});
+    known_codes.push_back({buyer_id, course_id, boom_code_version, out.ciphertext, purpose});
     return out;
 }
 

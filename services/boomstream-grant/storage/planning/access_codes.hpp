@@ -26,7 +26,7 @@ struct known_code
     base::uuid buyer_id{};
     std::int64_t course_id = 0;
     int boom_code_version = 0;
-    std::string box;
+    std::string ciphertext;
     std::string purpose{}; // see code_sharing_key()
 };
 
@@ -35,7 +35,7 @@ std::string code_sharing_key(const std::string& subscription, const std::string&
 
 struct project_code
 {
-    std::string box;        // encrypted for the buyer
+    std::string ciphertext; // encrypted for the buyer
     std::string hmac;       // identifies the code without revealing it
     std::string key_digest; // of the course's key, whose project may know the code already
 };
@@ -54,9 +54,9 @@ public:
         : tx_(tx), keys_(keys), courses_(courses)
     {}
 
-    // Chooses a new buyer's code: the student's existing code in the course's project, or a new code. `known`
+    // Chooses a new buyer's code: the student's existing code in the course's project, or a new code. `known_codes`
     // holds the student's codes; the chosen code is appended.
-    project_code choose_code(std::vector<known_code>& known, const base::uuid& buyer_id,
+    project_code choose_code(std::vector<known_code>& known_codes, const base::uuid& buyer_id,
         std::int64_t course_id, int boom_code_version, const std::string& purpose);
 
 private:

@@ -116,10 +116,10 @@ void buyer_writer::add(loaded_student& student, const buyer_changes& changes, pr
         const auto code = codes.choose_code(student.codes, row.buyer_id, row.course_id, row.boom_code_version,
             code_sharing_key(row.subscription_code, row.scope));
         inserts.add(insert_buyers,
-            db::record_of(row,
-                {{"user_id", student.record.account.user_id}, {"hash_ciphertext", db::bytea_param(code.box)},
-                    {"hash_hmac", db::bytea_param(code.hmac)}, {"key_digest", code.key_digest},
-                    {"rank", rank}, {"position", ++added_count_}}));
+            db::record_of(row, {{"user_id", student.record.account.user_id},
+                                   {"hash_ciphertext", db::bytea_param(code.ciphertext)},
+                                   {"hash_hmac", db::bytea_param(code.hmac)}, {"key_digest", code.key_digest},
+                                   {"rank", rank}, {"position", ++added_count_}}));
         queues_with_calls.insert(row.priority);
     }
 }

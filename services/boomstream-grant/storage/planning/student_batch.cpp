@@ -54,11 +54,12 @@ constexpr db::statement refuse_requests{"access.refuse_requests", R"(
         at = now()
     where user_id = any($1::uuid[]) and state = 'pending')"};
 
-// Sends `naming`, which fills named_students, in one round trip with the statements that read these students. Returns
+// Sends `selection`, which fills named_students, in one round trip with the statements that read these students. Returns
 // its result, and theirs.
-std::pair<pqxx::result, std::vector<pqxx::result>> name_and_read(db::transaction& tx, db::query naming)
+std::pair<pqxx::result, std::vector<pqxx::result>> select_and_read_students(
+    db::transaction& tx, db::query selection)
 {
-    std::vector<db::query> queries{std::move(naming)};
+    std::vector<db::query> queries{std::move(selection)};
     for (auto& query : student_queries())
         queries.push_back(std::move(query));
     const auto results = db::exec_by_key(tx, "access.take_students", queries);
@@ -66,13 +67,13 @@ std::pair<pqxx::result, std::vector<pqxx::result>> name_and_read(db::transaction
 }
 
 // Puts the marks of students whom another transaction has locked back into the queue, unchanged.
-void requeue_locked_students(db::transaction& tx, const pqxx::result& marks, const pqxx::result& locked_here,
-    claimed_students& claimed)
+void requeue_locked_students(db::transaction& tx, const pqxx::result& marks,
+    const pqxx::result& locked_students, claimed_students& claimed)
 {
     std::set<base::uuid> busy;
     for (const auto& row : tx.exec(select_known_students, claimed.user_ids))
         busy.insert(db::get<base::uuid>(row, "user_id"));
-    for (const auto& row : locked_here)
+    for (const auto& row : locked_students)
         busy.erase(db::get<base::uuid>(row, "user_id"));
     if (busy.empty())
         return;
@@ -101,7 +102,7 @@ void refuse_requests_without_account(db::transaction& tx, const claimed_students
 claimed_students claim_dirty_students(
     db::transaction& tx, settings_cache& settings, call_priority priority, int limit)
 {
-    auto [marks, results] = name_and_read(tx, {claim_dirty, {priority, limit}});
+    auto [marks, results] = select_and_read_students(tx, {claim_dirty, {priority, limit}});
     claimed_students claimed;
     claimed.user_ids = db::column<base::uuid>(marks, "user_id");
     claimed.is_full = std::ssize(claimed.user_ids) == limit;
@@ -120,7 +121,7 @@ claimed_students claim_dirty_students(
 student_batch load_locked_students(
     db::transaction& tx, settings_cache& settings, const std::vector<base::uuid>& user_ids)
 {
-    const auto results = name_and_read(tx, {name_students, {user_ids}}).second;
+    const auto results = select_and_read_students(tx, {name_students, {user_ids}}).second;
     // This plan may see a change whose event is still on its way. The student may be waiting for that.
     auto batch = read_student_batch(tx, settings, results, call_priority::fresh);
     for (auto& [user_id, student] : batch.students)

@@ -160,7 +160,7 @@ void read_progress(const pqxx::result& rows, student_batch& batch)
                 .seen_at = get<base::time_point>(row, "first_seen_at"),
                 .in_first_sweep = get<bool>(row, "in_first_sweep"),
                 .has_left = get<bool>(row, "has_left"),
-                .teaches = get<bool>(row, "is_teacher")};
+                .is_teacher = get<bool>(row, "is_teacher")};
             const auto lesson_id = get_optional<std::int64_t>(row, "lesson_id");
             if (lesson_id && get<bool>(row, "passed"))
                 progress.passed[*lesson_id] = {

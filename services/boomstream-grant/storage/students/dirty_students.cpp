@@ -11,7 +11,7 @@ namespace {
 // The statement that marks the rows (user_id, rank) of `students`. It locks them in id order, so two transactions
 // cannot deadlock. If a row is being processed, it waits; that worker's commit deletes the row, and it is inserted
 // again here.
-std::string marking(std::string_view students)
+std::string mark_dirty_sql(std::string_view students)
 {
     return fmt::format(R"(
     with marked as (
@@ -34,7 +34,7 @@ std::string marking(std::string_view students)
 
 // OFFSET keeps the look-up from becoming a scan of all accounts, and the SELECTs around the lists let PostgreSQL keep
 // its plan.
-const std::string insert_dirty_by_stepik_id_sql = marking(R"(
+const std::string insert_dirty_by_stepik_id_sql = mark_dirty_sql(R"(
         select u.user_id, t.rank
         from unnest((select $1::bigint[]), (select $2::text[])) as t (stepik_user_id, rank),
           lateral (
@@ -46,11 +46,11 @@ const std::string insert_dirty_by_stepik_id_sql = marking(R"(
 const db::statement insert_dirty_by_stepik_id{
     "access.insert_dirty_by_stepik_id", insert_dirty_by_stepik_id_sql};
 
-const std::string insert_dirty_users_sql = marking("select unnest($1::uuid[]), $2::text");
+const std::string insert_dirty_users_sql = mark_dirty_sql("select unnest($1::uuid[]), $2::text");
 const db::statement insert_dirty_users{"access.insert_dirty_users", insert_dirty_users_sql};
 
 // One statement for accounts and enrollments, so that all rows are locked in id order.
-const std::string insert_dirty_students_sql = marking(R"(
+const std::string insert_dirty_students_sql = mark_dirty_sql(R"(
         select user_id, rank
         from unnest($1::uuid[], $2::text[]) as t (user_id, rank)
         union all
@@ -60,7 +60,7 @@ const std::string insert_dirty_students_sql = marking(R"(
         join learning.v_enrollments e on e.course_id = t.course_id and e.stepik_user_id = t.stepik_user_id)");
 const db::statement insert_dirty_students{"access.insert_dirty_students", insert_dirty_students_sql};
 
-const std::string insert_dirty_course_sql = marking(R"(
+const std::string insert_dirty_course_sql = mark_dirty_sql(R"(
         select user_id, 'backfill'
         from (
           select u.user_id
@@ -103,7 +103,7 @@ const db::statement insert_dirty_course{
     "access.insert_dirty_course", insert_dirty_course_sql, db::plan_each_call};
 
 // Such a grant lacks a scope that its videos need. The two parts repeat the conditions of the partial indexes.
-const std::string insert_dirty_withheld_sql = marking(R"(
+const std::string insert_dirty_withheld_sql = mark_dirty_sql(R"(
         select user_id, case when priority = 'fresh' then 'single_change' else 'backfill' end
         from (
           select user_id, priority, subscription_code, scopes, videos
@@ -119,7 +119,7 @@ const db::statement insert_dirty_withheld{
     "access.insert_dirty_withheld", insert_dirty_withheld_sql, db::plan_each_call};
 
 // Somebody waits for a grant that is not confirmed.
-const std::string insert_dirty_shared_sql = marking(R"(
+const std::string insert_dirty_shared_sql = mark_dirty_sql(R"(
         select user_id, case when state = 'pending' and priority = 'fresh' then 'single_change' else 'backfill' end
         from (
           select user_id, course_id, subscription_code, state, priority from grants
@@ -141,7 +141,7 @@ const db::statement insert_dirty_shared{
     "access.insert_dirty_shared", insert_dirty_shared_sql, db::plan_each_call};
 
 // A request that waits for a missing prerequisite may wait for weeks.
-const std::string insert_dirty_unfinished_sql = marking(R"(
+const std::string insert_dirty_unfinished_sql = mark_dirty_sql(R"(
         select user_id, case when at > now() - interval '1 minute' then 'single_change' else 'backfill' end
         from requests
         where state = 'pending' and at < now() - interval '10 seconds')");
@@ -149,10 +149,10 @@ const db::statement insert_dirty_unfinished{
     "access.insert_dirty_unfinished", insert_dirty_unfinished_sql, db::plan_each_call};
 
 const std::string insert_dirty_due_sql =
-    marking("select user_id, 'cohort' from students where recheck_at <= now()");
+    mark_dirty_sql("select user_id, 'cohort' from students where recheck_at <= now()");
 const db::statement insert_dirty_due{"access.insert_dirty_due", insert_dirty_due_sql};
 
-const std::string insert_dirty_stale_sql = marking(R"(
+const std::string insert_dirty_stale_sql = mark_dirty_sql(R"(
         select u.user_id, 'backfill'
         from accounts.v_users u
         left join students s using (user_id)
@@ -177,7 +177,7 @@ constexpr db::statement count_by_priority{"access.count_by_priority", R"(
       limit 100000
     ) d)"};
 
-// Runs a statement of marking(), and wakes the queues that have got students. Returns how many they are.
+// Runs a statement of mark_dirty_sql(), and wakes the queues that have got students. Returns how many they are.
 template <class... Parameters>
 int mark(db::transaction& tx, const db::statement& statement, const Parameters&... parameters)
 {

@@ -179,10 +179,10 @@ void record_free_video_done(db::transaction& tx, const free_video& video)
 }
 
 void record_free_video_failed(db::transaction& tx, const free_video& video, const std::string& problem,
-    const std::string& detail, std::chrono::milliseconds again)
+    const std::string& detail, std::chrono::milliseconds retry_in)
 {
-    tx.exec(
-        record_failure, video.free_video_id, video.claim_count, problem, detail, std::int64_t{again.count()});
+    tx.exec(record_failure, video.free_video_id, video.claim_count, problem, detail,
+        std::int64_t{retry_in.count()});
 }
 
 void wake_free_videos(db::transaction& tx)

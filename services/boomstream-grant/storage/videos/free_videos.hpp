@@ -62,7 +62,7 @@ void delete_visitor_buyer(db::transaction& tx, const free_video& video, const st
 // empty if it is too early to notify the author.
 void record_free_video_done(db::transaction& tx, const free_video& video);
 void record_free_video_failed(db::transaction& tx, const free_video& video, const std::string& problem,
-    const std::string& detail, std::chrono::milliseconds again);
+    const std::string& detail, std::chrono::milliseconds retry_in);
 
 // Wakes this process's loop for them after the commit.
 void wake_free_videos(db::transaction& tx);

@@ -74,9 +74,9 @@ void store_preview_codes(db::transaction& tx, const base::keyring& keys)
     for (const auto& preview : tx.exec(select_new_previews)) {
         const auto id = db::get<base::uuid>(preview, "preview_id");
         const auto row = base::to_string(id);
-        const auto box =
+        const auto ciphertext =
             keys.encrypt({"access.preview_buyers", "hash_ciphertext", row}, unused_code(tx, keys));
-        tx.exec(insert_preview_buyer, id, db::bytea_param(box));
+        tx.exec(insert_preview_buyer, id, db::bytea_param(ciphertext));
     }
 }
 

@@ -217,7 +217,7 @@ std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyr
     const auto courses = read_courses(tx);
     std::vector<std::int64_t> readable;
     for (const auto& c : courses)
-        if (c.key_works && !c.api_key_box.empty())
+        if (c.key_works && !c.api_key_ciphertext.empty())
             readable.push_back(c.course_id);
     const auto due = tx.exec(select_courses_with_due_media, readable);
     if (due.empty())
@@ -236,12 +236,13 @@ std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyr
     return out;
 }
 
-void save_video_metadata(db::transaction& tx, const videos_due& checked, const std::vector<video_info>& known)
+void save_video_metadata(
+    db::transaction& tx, const videos_due& checked, const std::vector<video_info>& video_details)
 {
     bool has_changed = false, completes_replacement = false;
     for (const auto& video : checked.videos) {
-        const auto found = std::ranges::find(known, video.boom_media, &video_info::media);
-        const auto details = found == known.end()
+        const auto found = std::ranges::find(video_details, video.boom_media, &video_info::media);
+        const auto details = found == video_details.end()
                                  ? video_info{.media = video.boom_media, .poster_url = video.poster_url}
                                  : *found;
         for (const auto& row : tx.exec(record_video_check, checked.course_id, video.boom_media,

@@ -39,7 +39,7 @@ std::optional<videos_due> claim_due_videos(db::transaction& tx, const base::keyr
 
 // When a video has become ready, the calls that failed meanwhile become due.
 void save_video_metadata(
-    db::transaction& tx, const videos_due& checked, const std::vector<video_info>& known);
+    db::transaction& tx, const videos_due& checked, const std::vector<video_info>& video_details);
 
 // Makes videos due, but no sooner than ten seconds after their last check. Without a lesson: all of the course.
 void request_video_checks(

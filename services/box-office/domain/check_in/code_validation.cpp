@@ -16,8 +16,8 @@ std::string code_rejection_reason(const std::string& code, const std::vector<pub
         return "forged";
     if (facts->show != static_cast<std::uint32_t>(show_number))
         return "other_show";
-    const auto of = std::ranges::find(ticket_types, int{facts->kind}, &ticket_type::number);
-    return of != ticket_types.end() && of->admits_to == "stream" ? "stream_only" : "";
+    const auto type = std::ranges::find(ticket_types, int{facts->kind}, &ticket_type::number);
+    return type != ticket_types.end() && type->admits_to == "stream" ? "stream_only" : "";
 }
 
 } // namespace coursegate::box_office

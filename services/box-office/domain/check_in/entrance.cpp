@@ -8,7 +8,7 @@
 
 namespace coursegate::box_office {
 
-using texts::say;
+using texts::msg;
 
 std::string validate_new_entrance(std::string_view title, const std::vector<entrance>& others)
 {
@@ -17,12 +17,12 @@ std::string validate_new_entrance(std::string_view title, const std::vector<entr
             others, [&](const entrance& o) { return o.title == name && o.state != entrance_state::ended; }))
         throw site::invalid("title",
             input::error_message{
-                std::string(say(
+                std::string(msg(
                     "An entrance with this name already exists. Use a unique name to identify it in the report.")),
                 {}});
     if (std::ssize(others) >= max_entrances)
         throw site::limit_reached("title",
-            {std::string(say("An event can have up to {max} entrances. Several phones can share one link.")),
+            {std::string(msg("An event can have up to {max} entrances. Several phones can share one link.")),
                 {{"max", std::to_string(max_entrances)}}});
     return name;
 }

@@ -4,28 +4,28 @@
 
 namespace coursegate::box_office {
 
-std::string extract_ticket_code(std::string_view entered)
+std::string extract_ticket_code(std::string_view text)
 {
     constexpr std::string_view cyrillic =
         "ЙЦУКЕНГШЩЗФЫІВАПРОЛДЯЧСМИТЬйцукенгшщзфыівапролдячсмить"; // two bytes each
     constexpr std::string_view latin = "QWERTYUIOPASSDFGHJKLZXCVBNM";
     constexpr std::size_t code_length = 127;
     std::string out;
-    for (std::size_t i = 0; i < entered.size(); ++i) {
-        const auto key = i + 1 < entered.size() ? cyrillic.find(entered.substr(i, 2)) : cyrillic.npos;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        const auto key = i + 1 < text.size() ? cyrillic.find(text.substr(i, 2)) : cyrillic.npos;
         if (key != cyrillic.npos && key % 2 == 0) {
             out += latin[key / 2 % latin.size()];
             ++i;
         }
-        else if (static_cast<unsigned char>(entered[i]) > ' ')
-            out += entered[i];
+        else if (static_cast<unsigned char>(text[i]) > ' ')
+            out += text[i];
     }
     return out.substr(out.size() - std::min(out.size(), code_length));
 }
 
-bool is_attendee_search(std::string_view entered)
+bool is_attendee_search(std::string_view text)
 {
-    return !entered.empty() && entered.size() <= 100 && entered.find('/') == entered.npos;
+    return !text.empty() && text.size() <= 100 && text.find('/') == text.npos;
 }
 
 } // namespace coursegate::box_office

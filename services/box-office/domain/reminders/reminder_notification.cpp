@@ -7,7 +7,7 @@
 
 namespace coursegate::box_office {
 
-using texts::say;
+using texts::msg;
 
 events::notification_requested reminder_notification(
     const show& show, const std::string& step, const reminder_recipient& who, base::time_point now)
@@ -18,10 +18,10 @@ events::notification_requested reminder_notification(
         events::sender::course_update(show.course_id, !who.is_unasked), who.user_id,
         "show_reminder/" + base::to_string(show.show_id) + "/" + base::to_iso8601(show.starts_at) + "/" +
             step,
-        is_hour ? say("Starting soon: “{title}”") : say("Reminder: “{title}”"),
-        watches          ? say("The live stream starts {when}.")
-        : show.is_online ? say("The event starts {when}, online.")
-                         : say("The event starts {when}. Venue: {venue}"),
+        is_hour ? msg("Starting soon: “{title}”") : msg("Reminder: “{title}”"),
+        watches          ? msg("The live stream starts {when}.")
+        : show.is_online ? msg("The event starts {when}, online.")
+                         : msg("The event starts {when}. Venue: {venue}"),
         {{"title", show.title}});
     if (!show.is_online && !watches)
         notification.values["venue"] = show.venue.empty() ? "—" : show.venue;
@@ -31,11 +31,11 @@ events::notification_requested reminder_notification(
     notification.course_id = show.course_id;
     notification.until = std::min<base::time_point>(show.starts_at, now + std::chrono::hours(1));
     if (watches)
-        notification.set_link(show.live_path(), say("Go to live stream"));
+        notification.set_link(show.live_path(), msg("Go to live stream"));
     else if (who.has_entrance)
-        notification.set_link("/tickets", say("My tickets"));
+        notification.set_link("/tickets", msg("My tickets"));
     else
-        notification.set_link(show.path(), say("View event"));
+        notification.set_link(show.path(), msg("View event"));
     notification.urgent = is_hour && who.is_holder;
     return notification;
 }

@@ -6,7 +6,7 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 texts::localizer author_localizer(const std::string& language)
 {
@@ -21,9 +21,9 @@ std::string describe_season_pass(
 {
     return author_localizer(language).text(
         season.covers == "course"
-            ? say("Includes all ticketed events of the course “{course}”. If capacity is limited, reserve "
+            ? msg("Includes all ticketed events of the course “{course}”. If capacity is limited, reserve "
                   "your free seat on the event page, subject to availability.")
-            : say("Includes all ticketed events from this seller. If capacity is limited, reserve your free "
+            : msg("Includes all ticketed events from this seller. If capacity is limited, reserve your free "
                   "seat on the event page, subject to availability."),
         {{"course", course_title}});
 }
@@ -31,7 +31,7 @@ std::string describe_season_pass(
 std::string pass_ticket_type_title(const show& show, const std::string& language)
 {
     return author_localizer(language).text(
-        show.is_for_course() ? say("For students") : say("With season pass"));
+        show.is_for_course() ? msg("For students") : msg("With season pass"));
 }
 
 } // namespace coursegate::box_office

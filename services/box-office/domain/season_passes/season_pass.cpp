@@ -10,7 +10,7 @@
 
 namespace coursegate::box_office {
 
-using texts::say;
+using texts::msg;
 
 void normalize_season(season_pass& season)
 {
@@ -18,20 +18,20 @@ void normalize_season(season_pass& season)
     site::validate_one_of(season.term, "term", {"month", "year"});
     site::validate_one_of(season.covers, "covers", {"course", "seller"});
     if (season.amount <= 0)
-        throw site::validation_error("amount", say("The price of a season pass must be greater than 0."));
+        throw site::validation_error("amount", msg("The price of a season pass must be greater than 0."));
     if (season.currency == "XTR")
-        throw site::validation_error("currency", say("Telegram allows Stars only for online events."));
+        throw site::validation_error("currency", msg("Telegram allows Stars only for online events."));
 }
 
 void require_seller_permission(const site::staff_rights& rights, const std::vector<std::int64_t>& courses)
 {
     if (courses.empty())
         throw site::validation_error(
-            "covers", say("This course has no seller yet. Set up your shop under “Sales” first."));
+            "covers", msg("This course has no seller yet. Set up your shop under “Sales” first."));
     for (const auto id : courses)
         if (!rights.can_edit(id))
             throw site::validation_error(
-                "covers", say("You need the sales permission in every course from this seller."));
+                "covers", msg("You need the sales permission in every course from this seller."));
 }
 
 void validate_season_update(const season_pass& before, const season_pass& desired)
@@ -48,13 +48,13 @@ void reject_giveaway_season_price(const std::optional<season_pass>& before, cons
     if (desired.is_enabled && is_cheaper &&
         site::is_nominal_price({desired.amount, base::parse_currency(desired.currency).value()}))
         throw site::validation_error("amount",
-            say("This price makes the ticket almost free, which requires permission from the course owner."));
+            msg("This price makes the ticket almost free, which requires permission from the course owner."));
 }
 
 site::request_error season_limit_error()
 {
     return site::limit_reached("title",
-        {std::string(say("A course can have up to 20 season passes. Edit one that you no longer sell.")),
+        {std::string(msg("A course can have up to 20 season passes. Edit one that you no longer sell.")),
             {}});
 }
 

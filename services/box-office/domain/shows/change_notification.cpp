@@ -8,36 +8,36 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Each text states all current details, so a reader who misses one notification loses nothing.
 std::string_view change_notification_text(const show& before, const show& after)
 {
     if (after.is_cancelled())
-        return say("The event “{title}”, scheduled for {before}, has been cancelled. If you paid, you can "
+        return msg("The event “{title}”, scheduled for {before}, has been cancelled. If you paid, you can "
                    "track the refund in your purchases.");
     if (before.starts_at != after.starts_at)
         return after.is_online
-                   ? say("“{title}” now starts {when} instead of {before}, online. Tickets stay valid.")
-                   : say("“{title}” now starts {when} instead of {before}. Venue: {venue}. Tickets stay valid.");
+                   ? msg("“{title}” now starts {when} instead of {before}, online. Tickets stay valid.")
+                   : msg("“{title}” now starts {when} instead of {before}. Venue: {venue}. Tickets stay valid.");
     if (after.is_live)
         return after.is_online
-                   ? say("“{title}” starts {when} and ends {over}. Watch the live stream on our site.")
-                   : say("“{title}” starts {when} and ends {over}. Venue: {venue}. It will also be streamed live.");
+                   ? msg("“{title}” starts {when} and ends {over}. Watch the live stream on our site.")
+                   : msg("“{title}” starts {when} and ends {over}. Venue: {venue}. It will also be streamed live.");
     return after.is_online
-               ? say("“{title}” starts {when} and ends {over}, online. The link is on the event page.")
-               : say("“{title}” starts {when} and ends {over}. Venue: {venue}.");
+               ? msg("“{title}” starts {when} and ends {over}, online. The link is on the event page.")
+               : msg("“{title}” starts {when} and ends {over}. Venue: {venue}.");
 }
 
 std::string_view change_notification_heading(const show& before, const show& after)
 {
     if (after.is_cancelled())
-        return say("Cancelled: {title}");
+        return msg("Cancelled: {title}");
     if (before.starts_at != after.starts_at || before.ends_at != after.ends_at)
-        return say("New time: {title}");
+        return msg("New time: {title}");
     if (!after.is_online && before.venue == after.venue)
-        return after.is_live ? say("Live stream added: {title}") : say("Live stream removed: {title}");
-    return before.is_online && after.is_online ? say("New link: {title}") : say("New venue: {title}");
+        return after.is_live ? msg("Live stream added: {title}") : msg("Live stream removed: {title}");
+    return before.is_online && after.is_online ? msg("New link: {title}") : msg("New venue: {title}");
 }
 
 } // namespace
@@ -67,12 +67,12 @@ events::notification_requested show_change_notification(const show& before, cons
     const bool can_be_muted = !has_opted_in && after.is_for_course() && before.is_online;
     notification.topic = can_be_muted ? "events" : events::topics::account;
     if (after.is_live && after.is_online && !after.is_cancelled())
-        notification.set_link(after.live_path(), say("Go to live stream"));
+        notification.set_link(after.live_path(), msg("Go to live stream"));
     else
-        notification.set_link(after.path(), say("View event"));
+        notification.set_link(after.path(), msg("View event"));
     notification.course_id = after.course_id;
-    const bool is_near = std::min(before.starts_at, after.starts_at) < now + std::chrono::hours(24);
-    notification.urgent = has_opted_in && (is_near || after.is_cancelled());
+    const bool starts_soon = std::min(before.starts_at, after.starts_at) < now + std::chrono::hours(24);
+    notification.urgent = has_opted_in && (starts_soon || after.is_cancelled());
     return notification;
 }
 

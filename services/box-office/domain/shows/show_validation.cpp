@@ -17,7 +17,7 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int max_notified_changes = 20; // docs/reference/storage.md
 
@@ -27,7 +27,7 @@ void require_stage_if_live(const show& show, bool is_stage_enabled)
 {
     if (show.is_live && !is_stage_enabled)
         throw site::validation_error(
-            "is_live", say("Live streams are not enabled on this site. Contact the site administrator."));
+            "is_live", msg("Live streams are not enabled on this site. Contact the site administrator."));
 }
 
 void normalize_show(show& show, bool is_stage_enabled, base::time_point now)
@@ -39,7 +39,7 @@ void normalize_show(show& show, bool is_stage_enabled, base::time_point now)
     show.join_url = show.is_online && !show.is_live ? site::validate_form_line(show.join_url, "join_url", 500)
                                                     : std::string();
     if (!show.join_url.empty() && !site::is_web_url(show.join_url))
-        throw site::validation_error("join_url", say("Enter the full link, starting with https://."));
+        throw site::validation_error("join_url", msg("Enter the full link, starting with https://."));
     require_stage_if_live(show, is_stage_enabled);
     if (!site::is_time_zone(show.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
@@ -52,7 +52,7 @@ void normalize_show(show& show, bool is_stage_enabled, base::time_point now)
         throw site::invalid("ends_at", "The duration must be between 1 minute and 14 days.");
     if (show.starts_at > now + std::chrono::days(5 * 365))
         throw site::validation_error(
-            "starts_at", say("This date is more than five years away. Check the year."));
+            "starts_at", msg("This date is more than five years away. Check the year."));
 }
 
 void validate_show_update(const show& before, const show& after)
@@ -67,7 +67,7 @@ void validate_show_update(const show& before, const show& after)
         throw site::invalid("audience", "The audience of a published event cannot be changed.");
     if (requires_notification(before, after) && before.sequence >= max_notified_changes)
         throw site::limit_reached("starts_at",
-            {std::string(say(
+            {std::string(msg(
                  "The time or venue has already changed 20 times. Cancel this event and create a new one.")),
                 {}});
 }

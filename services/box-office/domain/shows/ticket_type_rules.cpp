@@ -14,7 +14,7 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int max_ticket_types_ever = 50; // docs/reference/storage.md
 
@@ -31,7 +31,7 @@ void normalize_ticket_types(show_input& desired)
         throw site::invalid("ticket_types", "An event for enrolled students cannot have ticket types.");
     if (!desired.details.is_for_course() && desired.ticket_types.empty())
         throw site::validation_error(ticket_type_field_name(0, "amount"),
-            say("Add at least one ticket type with a price. Enter 0 for a free ticket."));
+            msg("Add at least one ticket type with a price. Enter 0 for a free ticket."));
     if (desired.ticket_types.size() > max_ticket_types)
         throw site::invalid("ticket_types", "An event can have up to 8 ticket types.");
     std::set<std::string> titles;
@@ -41,7 +41,7 @@ void normalize_ticket_types(show_input& desired)
         type.title = validate_required_text(type.title, ticket_type_field_name(i, "title"), 40);
         if (!titles.insert(type.title).second)
             throw site::validation_error(
-                ticket_type_field_name(i, "title"), say("Two ticket types have this name."));
+                ticket_type_field_name(i, "title"), msg("Two ticket types have this name."));
         site::validate_one_of(
             type.admits_to, ticket_type_field_name(i, "admits_to"), {"entrance", "stream", "both"});
         if (!desired.details.has_venue_and_stream())
@@ -50,14 +50,14 @@ void normalize_ticket_types(show_input& desired)
             type.recording_days.reset();
         if (type.amount == 0 && !free.insert(type.admits_to == "stream").second)
             throw site::validation_error(ticket_type_field_name(i, "amount"),
-                say("Only one ticket type can be free, so that no one gets two free seats."));
+                msg("Only one ticket type can be free, so that no one gets two free seats."));
         if (type.currency != desired.ticket_types.front().currency)
             throw site::invalid(ticket_type_field_name(i, "currency"),
                 "All ticket types of an event must use the same currency.");
         if (type.currency == "XTR" && type.amount > 0 && !desired.details.is_online &&
             type.admits_to != "stream")
             throw site::validation_error(
-                ticket_type_field_name(i, "currency"), say("Telegram allows Stars only for online events."));
+                ticket_type_field_name(i, "currency"), msg("Telegram allows Stars only for online events."));
     }
 }
 
@@ -69,7 +69,7 @@ void validate_capacity(const seat_counter& taken_seats, const std::optional<base
     const auto taken = taken_seats(ticket_type_id);
     if (*capacity < taken)
         throw site::validation_error(field,
-            say("Seats already sold or reserved: {taken}. The limit cannot be lower than that."),
+            msg("Seats already sold or reserved: {taken}. The limit cannot be lower than that."),
             {{"taken", std::to_string(taken)}});
 }
 
@@ -100,7 +100,7 @@ std::vector<ticket_type> merge_ticket_types(
             added.number = all.empty() ? 1 : all.back().number + 1;
             if (added.number > max_ticket_types_ever)
                 throw site::limit_reached(ticket_type_field_name(i, "title"),
-                    {std::string(say(
+                    {std::string(msg(
                          "This event has reached the limit of 50 ticket types. Rename an existing one instead.")),
                         {}});
             stored = all.insert(all.end(), added);
@@ -131,19 +131,19 @@ void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& b
             continue;
         if (!show.is_live)
             throw site::validation_error("is_live",
-                say("The live stream cannot be removed because tickets that include it have been sold."));
+                msg("The live stream cannot be removed because tickets that include it have been sold."));
         const auto row =
             static_cast<std::size_t>(std::ranges::find(desired.ticket_types, k.title, &ticket_type::title) -
                                      desired.ticket_types.begin());
         if (moves || !days)
             throw site::validation_error(ticket_type_field_name(row, "admits_to"),
-                say("“{kind}” tickets have been sold, so their admission cannot be changed. Stop selling them "
+                msg("“{kind}” tickets have been sold, so their admission cannot be changed. Stop selling them "
                     "and add a new ticket type."),
                 {{"kind", old.title}});
         throw site::validation_error(k.is_enabled && (k.recording_days || old.recording_days)
                                          ? ticket_type_field_name(row, "recording_days")
                                          : "recording_days",
-            say("“{kind}” tickets have been sold with recording access. The number of days must be at "
+            msg("“{kind}” tickets have been sold with recording access. The number of days must be at "
                 "least {days}."),
             {{"kind", old.title}, {"days", std::to_string(*sold_days)}});
     }
@@ -164,7 +164,7 @@ void reject_giveaway_prices(
         const auto row = std::ranges::find(desired.ticket_types, type.title, &ticket_type::title) -
                          desired.ticket_types.begin();
         throw site::validation_error(ticket_type_field_name(static_cast<std::size_t>(row), "amount"),
-            say("This price makes the ticket almost free, which requires permission from the course owner."));
+            msg("This price makes the ticket almost free, which requires permission from the course owner."));
     }
 }
 

@@ -8,18 +8,18 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string_view return_denial_reason(const ticket& ticket, base::time_point now)
 {
     if (ticket.state != ticket_state::valid || ticket.is_used())
         return transfer_denial_reason(ticket, now);
     if (ticket.request == "requested")
-        return say("You requested a refund. We will notify you when the seller responds. The ticket stays "
+        return msg("You requested a refund. We will notify you when the seller responds. The ticket stays "
                    "valid until then.");
     if (ticket.request == "declined")
-        return say("The seller declined your refund request. The ticket is still valid.");
-    return say("The event has already started.");
+        return msg("The seller declined your refund request. The ticket is still valid.");
+    return msg("The event has already started.");
 }
 
 } // namespace
@@ -30,10 +30,10 @@ refund_terms calculate_refund_terms(
     if (!ticket.can_return)
         return {return_denial_reason(ticket, now)};
     if (!policy)
-        return {say("This ticket has been returned.")};
+        return {msg("This ticket has been returned.")};
     if (!policy->is_per_ticket)
         return {
-            say("This ticket can only be refunded with the whole order. The buyer can request that on the "
+            msg("This ticket can only be refunded with the whole order. The buyer can request that on the "
                 "order page.")};
     refund_terms out;
     out.amount = policy->price;
@@ -51,11 +51,11 @@ refund_terms calculate_refund_terms(
 
 void validate_return(const refund_terms& terms, std::int64_t amount, bool is_request)
 {
-    if (!terms.obstacle.empty())
-        throw ticket_conflict_error(terms.obstacle);
+    if (!terms.denial_reason.empty())
+        throw ticket_conflict_error(terms.denial_reason);
     if (terms.amount.parts != amount || terms.needs_approval != is_request)
         throw ticket_conflict_error(
-            say("The refund terms have changed since you opened this page. Review them and try again."),
+            msg("The refund terms have changed since you opened this page. Review them and try again."),
             "amount");
 }
 

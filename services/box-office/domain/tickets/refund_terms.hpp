@@ -31,10 +31,10 @@ struct refund_policy
 // The terms on which the ticket could be returned now.
 struct refund_terms
 {
-    std::string_view obstacle;   // a translatable text; empty: the holder may return the ticket
-    bool needs_approval = false; // requires seller approval; otherwise the ticket is returned at once
-    int percent = 100;           // of the price
-    base::money amount{};        // to refund
+    std::string_view denial_reason; // a translatable text; empty: the holder may return the ticket
+    bool needs_approval = false;    // requires seller approval; otherwise the ticket is returned at once
+    int percent = 100;              // of the price
+    base::money amount{};           // to refund
 };
 
 // `policy` is nullopt if billing has nothing left to refund for the order.

@@ -59,13 +59,13 @@ bool is_signed_by(std::string_view code, std::string_view public_key)
     const ed25519_key key(EVP_PKEY_new_raw_public_key(
                               EVP_PKEY_ED25519, nullptr, as_unsigned_bytes(public_key), public_key.size()),
         EVP_PKEY_free);
-    const signing_context checking(EVP_MD_CTX_new(), EVP_MD_CTX_free);
-    const bool is_good = !bytes.empty() && key && checking &&
-                         EVP_DigestVerifyInit(checking.get(), nullptr, nullptr, nullptr, key.get()) == 1 &&
-                         EVP_DigestVerify(checking.get(), as_unsigned_bytes(bytes) + payload_size,
-                             signature_size, as_unsigned_bytes(bytes), payload_size) == 1;
+    const signing_context context(EVP_MD_CTX_new(), EVP_MD_CTX_free);
+    const bool is_valid = !bytes.empty() && key && context &&
+                          EVP_DigestVerifyInit(context.get(), nullptr, nullptr, nullptr, key.get()) == 1 &&
+                          EVP_DigestVerify(context.get(), as_unsigned_bytes(bytes) + payload_size,
+                              signature_size, as_unsigned_bytes(bytes), payload_size) == 1;
     ERR_clear_error(); // else the next TLS call of this thread finds the error
-    return is_good;
+    return is_valid;
 }
 
 } // namespace coursegate::box_office

@@ -51,8 +51,8 @@ std::string decode_code_bytes(std::string_view code)
     std::string out;
     unsigned pending = 0;
     unsigned bits = 0;
-    for (const char entered : code) {
-        const char c = to_ascii_upper(entered);
+    for (const char character : code) {
+        const char c = to_ascii_upper(character);
         const auto digit = crockford_digits.find(c == 'O' ? '0' : c == 'I' || c == 'L' ? '1' : c);
         if (digit == std::string_view::npos)
             return {};

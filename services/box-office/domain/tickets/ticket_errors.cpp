@@ -7,7 +7,7 @@
 
 namespace coursegate::box_office {
 
-using texts::say;
+using texts::msg;
 
 site::request_error ticket_conflict_error(std::string_view sentence, std::string field)
 {
@@ -25,12 +25,12 @@ site::request_error signing_key_limit_error()
 site::request_error transfer_to_self_error()
 {
     return ticket_conflict_error(
-        say("You already own this ticket. Send the link to the person you want to transfer it to."));
+        msg("You already own this ticket. Send the link to the person you want to transfer it to."));
 }
 
 site::request_error refund_request_not_pending_error()
 {
-    return ticket_conflict_error(say("This request is no longer pending."));
+    return ticket_conflict_error(msg("This request is no longer pending."));
 }
 
 } // namespace coursegate::box_office

@@ -9,7 +9,7 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // The notification leads to /tickets. `heading` and `text` may have {title}, {number} and {when}.
 events::notification_requested ticket_notification(events::sender from, const ticket& ticket,
@@ -22,7 +22,7 @@ events::notification_requested ticket_notification(events::sender from, const ti
     notification.set_event_zone(ticket.time_zone, ticket.has_entrance);
     notification.times = {{"when", ticket.starts_at}};
     notification.course_id = ticket.course_id;
-    notification.set_link("/tickets", say("My tickets"));
+    notification.set_link("/tickets", msg("My tickets"));
     return notification;
 }
 
@@ -35,10 +35,10 @@ std::string transfer_deduplication_key(const ticket& ticket)
 std::string delivery_details(const ticket_delivery& delivery, const show& show, const texts::localizer& tr)
 {
     const auto& t = delivery.tickets.front();
-    auto out = (t.has_entrance ? show.venue : tr.text(say("Online"))) + "\n" + t.ticket_type_title + " × " +
+    auto out = (t.has_entrance ? show.venue : tr.text(msg("Online"))) + "\n" + t.ticket_type_title + " × " +
                std::to_string(delivery.tickets.size());
     if (delivery.occasion == "made" && !delivery.is_gift)
-        out += "\n" + tr.text(say("Order {number}. Total: {total}"),
+        out += "\n" + tr.text(msg("Order {number}. Total: {total}"),
                           {{"number", std::to_string(delivery.order_number)},
                               {"total", base::format_money(delivery.total, tr.language())}});
     return out;
@@ -48,12 +48,12 @@ std::string_view delivery_text(const ticket_delivery& delivery)
 {
     const auto& first_ticket = delivery.tickets.front();
     if (first_ticket.is_cancelled)
-        return say("The event “{title}” has been cancelled. You can request a refund from your ticket page.");
+        return msg("The event “{title}” has been cancelled. You can request a refund from your ticket page.");
     if (std::ranges::none_of(
-            delivery.tickets, [&](const ticket& one) { return delivery.admits_recipient(one); }))
-        return say("These tickets have since been transferred or returned.");
-    return first_ticket.has_entrance ? say("The event starts {when}. Show the QR code at the entrance.")
-                                     : say("The event starts {when}.");
+            delivery.tickets, [&](const ticket& item) { return delivery.admits_recipient(item); }))
+        return msg("These tickets have since been transferred or returned.");
+    return first_ticket.has_entrance ? msg("The event starts {when}. Show the QR code at the entrance.")
+                                     : msg("The event starts {when}.");
 }
 
 } // namespace
@@ -62,35 +62,35 @@ events::notification_requested delivery_notification(
     const ticket_delivery& delivery, const show& show, const texts::localizer& tr)
 {
     const auto& ticket = delivery.tickets.front();
-    const bool is_unasked = delivery.is_gift && delivery.occasion != "transferred";
-    auto notification = ticket_notification(events::sender::course_if(is_unasked, ticket.course_id), ticket,
-        delivery.recipient_id, delivery.deduplication_key,
-        delivery.tickets.size() > 1 ? say("Your tickets for “{title}”") : say("Your ticket for “{title}”"),
+    const bool is_unsolicited = delivery.is_gift && delivery.occasion != "transferred";
+    auto notification = ticket_notification(events::sender::course_if(is_unsolicited, ticket.course_id),
+        ticket, delivery.recipient_id, delivery.deduplication_key,
+        delivery.tickets.size() > 1 ? msg("Your tickets for “{title}”") : msg("Your ticket for “{title}”"),
         delivery_text(delivery));
     notification.details = delivery_details(delivery, show, tr);
     if (delivery.tickets.size() == 1 && ticket.may_watch && !ticket.has_entrance)
-        notification.set_link(show.live_path(), say("Go to live stream"));
+        notification.set_link(show.live_path(), msg("Go to live stream"));
     if (delivery.occasion == "made")
         notification.order_id = ticket.order_id;
-    notification.urgent = !is_unasked; // the recipient is waiting for the ticket
+    notification.urgent = !is_unsolicited; // the recipient is waiting for the ticket
     return notification;
 }
 
 events::notification_requested transfer_completed_notification(const ticket& ticket)
 {
     return ticket_notification(events::sender::reply(), ticket, ticket.holder_id.value(),
-        transfer_deduplication_key(ticket), say("Your ticket has been transferred"),
-        say("The recipient accepted ticket {number} for “{title}”. Your code for it is no longer valid."));
+        transfer_deduplication_key(ticket), msg("Your ticket has been transferred"),
+        msg("The recipient accepted ticket {number} for “{title}”. Your code for it is no longer valid."));
 }
 
 events::notification_requested refund_requested_notification(const ticket& ticket, const base::uuid& user_id)
 {
     auto notification = ticket_notification(events::sender::school(), ticket, user_id,
         "tickets/" + base::to_string(ticket.order_id) + "/asked-back",
-        say("An attendee requested a ticket refund"), say("“{title}”, ticket {number}"));
+        msg("An attendee requested a ticket refund"), msg("“{title}”, ticket {number}"));
     notification.topic = events::topics::account;
     notification.set_link(
-        "/admin/events/" + base::to_string(ticket.show_id) + "/refund-requests", say("View request"));
+        "/admin/events/" + base::to_string(ticket.show_id) + "/refund-requests", msg("View request"));
     return notification;
 }
 
@@ -101,8 +101,8 @@ events::notification_requested tickets_returned_notification(
     auto notification = ticket_notification(events::sender::course_update(ticket.course_id, has_asked),
         ticket, ticket.holder_id.value(),
         "tickets/" + base::to_string(ticket.order_id) + "/returned/" + base::to_string(return_id),
-        say("Your ticket is no longer valid"),
-        say("The seller cancelled these tickets for “{title}”: {number}. Any refund goes to the person "
+        msg("Your ticket is no longer valid"),
+        msg("The seller cancelled these tickets for “{title}”: {number}. Any refund goes to the person "
             "who paid."));
     for (std::size_t i = 1; i < returned.size(); ++i)
         notification.values["number"] += ", " + std::to_string(returned[i].number);
@@ -113,7 +113,7 @@ events::notification_requested refund_declined_notification(const ticket& ticket
 {
     return ticket_notification(events::sender::reply(), ticket, ticket.holder_id.value(),
         "ticket/" + base::to_string(ticket.ticket_id) + "/declined",
-        say("The seller declined the refund request"), say("Ticket {number} for “{title}” is still valid."));
+        msg("The seller declined the refund request"), msg("Ticket {number} for “{title}” is still valid."));
 }
 
 } // namespace coursegate::box_office

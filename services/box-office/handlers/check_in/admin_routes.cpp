@@ -23,23 +23,24 @@
 namespace coursegate::box_office {
 namespace {
 
-bool can_view_attendees(const visitor& who, const show& show)
+bool can_view_attendees(const visitor& viewer, const show& show)
 {
-    return rights_of(who, site::right::students).can_view(show.course_id);
+    return rights_of(viewer, site::right::students).can_view(show.course_id);
 }
 
 // The link allows scanning and may show names, so it is returned only to a user who could create the same entrance.
-nlohmann::json entrance_json(
-    db::transaction& tx, const context& ctx, const visitor& who, const show& show, const entrance& one)
+nlohmann::json entrance_json(db::transaction& tx, const context& ctx, const visitor& viewer, const show& show,
+    const entrance& entrance)
 {
-    auto out = site::json_of(one);
-    const bool has_link = (one.state == entrance_state::early || one.state == entrance_state::open) &&
-                          rights_of(who).can_edit(show.course_id) &&
-                          (!one.shows_attendee_names || can_view_attendees(who, show));
-    out["url"] = has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, one.entrance_id))
+    auto out = site::json_of(entrance);
+    const bool has_link =
+        (entrance.state == entrance_state::early || entrance.state == entrance_state::open) &&
+        rights_of(viewer).can_edit(show.course_id) &&
+        (!entrance.shows_attendee_names || can_view_attendees(viewer, show));
+    out["url"] = has_link ? nlohmann::json(ctx.site_url + scanner_link_path(ctx.keys, entrance.entrance_id))
                           : nlohmann::json();
     if (has_link)
-        record_link_viewer(tx, one.entrance_id, who.user_id);
+        record_link_viewer(tx, entrance.entrance_id, viewer.user_id);
     return out;
 }
 
@@ -59,30 +60,32 @@ nlohmann::json arrivals_chart_data(const site::page_translator& tr, const check_
     constexpr std::chrono::minutes quarter{15}, longest_pause{60};
     if (report.by_time.empty())
         return nullptr;
-    site::chart chart{"arrivals", tr.text(texts::say("Check-ins per 15 minutes")),
-        tr.text(texts::say("Time")), site::count_scale(tr), {}, {{tr.text(texts::say("Checked in"))}}};
+    site::chart chart{"arrivals", tr.text(texts::msg("Check-ins per 15 minutes")),
+        tr.text(texts::msg("Time")), site::count_scale(tr), {}, {{tr.text(texts::msg("Checked in"))}}};
     auto next = report.by_time.front().since;
-    for (const auto& one : report.by_time)
-        for (next = one.since - next > longest_pause ? one.since : next; next <= one.since; next += quarter) {
+    for (const auto& interval : report.by_time)
+        for (next = interval.since - next > longest_pause ? interval.since : next; next <= interval.since;
+            next += quarter)
+        {
             chart.points.push_back(
                 {site::format_date_time(next, tr.seen_by).substr(11, 5), tr.format_time(next)});
-            chart.series.front().values.emplace_back(next == one.since ? one.checked_in : 0);
+            chart.series.front().values.emplace_back(next == interval.since ? interval.checked_in : 0);
         }
     return site::chart_json(chart);
 }
 
 // Times are in the show's time zone, as on the scanners.
 nlohmann::json check_in_page_data(
-    db::transaction& tx, const context& ctx, const visitor& who, const show& show)
+    db::transaction& tx, const context& ctx, const visitor& viewer, const show& show)
 {
-    auto at_venue = reader_of(who);
+    auto at_venue = reader_of(viewer);
     at_venue.time_zone = show.time_zone;
     const site::page_translator tr(ctx.pages, at_venue);
-    const auto report = load_check_in_report(tx, show.show_id, can_view_attendees(who, show));
+    const auto report = load_check_in_report(tx, show.show_id, can_view_attendees(viewer, show));
     nlohmann::json data{{"wide", true}, {"show_id", base::to_string(show.show_id)},
-        {"header", event_header_data(ctx, who, show, "check_in")},
+        {"header", event_header_data(ctx, viewer, show, "check_in")},
         {"zone", site::format_time_zone(tr, show.time_zone, show.starts_at)},
-        {"once", base::to_string(base::new_uuid())}, {"edits", rights_of(who).can_edit(show.course_id)},
+        {"once", base::to_string(base::new_uuid())}, {"edits", rights_of(viewer).can_edit(show.course_id)},
         {"is_without_tickets", show.is_for_course() && show.is_online},
         {"is_closed", show.is_cancelled() || show.is_over(tr.now())}, {"in", report.checked_in},
         {"all", report.tickets}, {"has_entries", report.checked_in > 0},
@@ -91,12 +94,12 @@ nlohmann::json check_in_page_data(
         {"has_doubles", !report.duplicates.empty()}, {"invalid", invalid_entries_view(report.invalid, tr)},
         {"has_invalid", !report.invalid.empty()}};
     data["arrivals"] = arrivals_chart_data(tr, report);
-    for (const auto& one : list_entrances(tx, show.show_id)) {
-        if (one.state == entrance_state::ended)
+    for (const auto& entrance : list_entrances(tx, show.show_id)) {
+        if (entrance.state == entrance_state::ended)
             continue;
-        auto row = entrance_json(tx, ctx, who, show, one);
-        row.update({{"window", {{base::name_of(one.state), true}}}, {"opens", tr.format_time(one.opens_at)},
-            {"closes", tr.format_time(one.closes_at)}});
+        auto row = entrance_json(tx, ctx, viewer, show, entrance);
+        row.update({{"window", {{base::name_of(entrance.state), true}}},
+            {"opens", tr.format_time(entrance.opens_at)}, {"closes", tr.format_time(entrance.closes_at)}});
         if (row["url"].is_string()) {
             const auto qr = images::make_qr_code(row["url"].get<std::string>());
             row.update({{"qr_side", qr.side}, {"qr_path", images::svg_path_of(qr)}});
@@ -110,95 +113,97 @@ nlohmann::json check_in_page_data(
 }
 
 async::task<http::response> render_check_in_page(
-    const context& ctx, http::request& request, const visitor& who, std::string error)
+    const context& ctx, http::request& request, const visitor& viewer, std::string error)
 {
     const auto show_id = site::path_uuid(request, "id");
     auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        return check_in_page_data(tx, ctx, who, load_viewable_show(tx, who, show_id));
+        return check_in_page_data(tx, ctx, viewer, load_viewable_show(tx, viewer, show_id));
     });
     data["error"] = error;
     co_return to_response(
-        ctx.pages.render_content("admin_event_check_in", data, reader_of(who)), error.empty() ? 200 : 422);
+        ctx.pages.render_content("admin_event_check_in", data, reader_of(viewer)), error.empty() ? 200 : 422);
 }
 
-async::task<http::response> check_in_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> check_in_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    return render_check_in_page(ctx, request, who, {});
+    return render_check_in_page(ctx, request, viewer, {});
 }
 
 async::task<http::response> handle_add_entrance(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request);
     const auto title = form.text("title");
-    const auto call = site::form_idempotency_key(who, request, form);
+    const auto call = site::form_idempotency_key(viewer, request, form);
     form.reject_unread_fields();
     auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
             site::run_idempotent(tx, ctx.keys, call, [&] {
-                const auto s = lock_editable_show(tx, who, show_id);
-                add_entrance(tx, ctx.keys, who.as_actor(request), s, title, can_view_attendees(who, s));
+                const auto s = lock_editable_show(tx, viewer, show_id);
+                add_entrance(tx, ctx.keys, viewer.as_actor(request), s, title, can_view_attendees(viewer, s));
                 return site::stored_response{204, {}};
             });
         }));
     if (!error.empty())
-        co_return co_await render_check_in_page(ctx, request, who, std::move(error));
+        co_return co_await render_check_in_page(ctx, request, viewer, std::move(error));
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/entrances");
 }
 
 async::task<http::response> handle_revoke_scanner_link(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     const auto entrance_id = site::path_uuid(request, "entrance_id");
     site::submitted_form(request).reject_unread_fields();
     co_await ctx.db.transact([&](db::transaction& tx) {
-        revoke_scanner_link(tx, who.as_actor(request), lock_editable_show(tx, who, show_id), entrance_id);
+        revoke_scanner_link(
+            tx, viewer.as_actor(request), lock_editable_show(tx, viewer, show_id), entrance_id);
     });
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/entrances");
 }
 
 async::task<http::response> list_entrances_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto show = load_viewable_show(tx, who, show_id);
+        const auto show = load_viewable_show(tx, viewer, show_id);
         nlohmann::json out{{"entrances", nlohmann::json::array()},
-            {"report", site::json_of(load_check_in_report(tx, show_id, can_view_attendees(who, show)))}};
-        for (const auto& one : list_entrances(tx, show_id))
-            out["entrances"].push_back(entrance_json(tx, ctx, who, show, one));
+            {"report", site::json_of(load_check_in_report(tx, show_id, can_view_attendees(viewer, show)))}};
+        for (const auto& entrance : list_entrances(tx, show_id))
+            out["entrances"].push_back(entrance_json(tx, ctx, viewer, show, entrance));
         return out;
     });
     co_return http::response::json(200, found);
 }
 
-async::task<http::response> add_entrance_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> add_entrance_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
-    site::body_reader sent(request);
-    const auto title = sent.text("title");
-    sent.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    site::body_reader body(request);
+    const auto title = body.text("title");
+    body.reject_unread_fields();
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto show = lock_editable_show(tx, who, show_id);
+        const auto show = lock_editable_show(tx, viewer, show_id);
         return site::json_response(
-            201, entrance_json(tx, ctx, who, show,
-                     add_entrance(tx, ctx.keys, by, show, title, can_view_attendees(who, show))));
+            201, entrance_json(tx, ctx, viewer, show,
+                     add_entrance(tx, ctx.keys, by, show, title, can_view_attendees(viewer, show))));
     });
 }
 
 async::task<http::response> revoke_scanner_link_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     const auto entrance_id = site::path_uuid(request, "entrance_id");
     site::body_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        revoke_scanner_link(tx, by, lock_editable_show(tx, who, show_id), entrance_id);
+        revoke_scanner_link(tx, by, lock_editable_show(tx, viewer, show_id), entrance_id);
         return site::stored_response{204, {}};
     });
 }

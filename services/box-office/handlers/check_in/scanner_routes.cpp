@@ -34,15 +34,15 @@ entrance load_entrance_by_link(db::transaction& tx, const http::request& request
     return std::move(*found);
 }
 
-bool accepts_scans(const entrance& at)
+bool accepts_scans(const entrance& entrance)
 {
-    return at.state == entrance_state::open || at.state == entrance_state::over;
+    return entrance.state == entrance_state::open || entrance.state == entrance_state::over;
 }
 
 // What the page sends without JavaScript: a scan, a manual check-in, its undoing, or a name or number to look up.
 struct scanner_form
 {
-    std::optional<scan> entered{};
+    std::optional<scan> submitted_scan{};
     std::string search{};
 };
 
@@ -50,64 +50,64 @@ struct scanner_form
 scanner_form parse_scanner_form(const http::request& request)
 {
     auto form = site::submitted_form(request);
-    const auto once = site::validate_uuid(form.text("once"), "once");
-    const auto typed = form.text_or("code", "");
+    const auto nonce = site::validate_uuid(form.text("once"), "once");
+    const auto code_text = form.text_or("code", "");
     const auto number = form.text_if_sent("number");
-    scan out{once, extract_ticket_code(typed), std::nullopt, base::now()};
+    scan out{nonce, extract_ticket_code(code_text), std::nullopt, base::now()};
     out.is_undone = number && form.text_if_sent("undo");
     form.reject_unread_fields();
     if (number)
         out.number = site::validate_number(*number, "number", 1, INT32_MAX);
-    else if (is_attendee_search(typed))
-        return {std::nullopt, site::validate_line(typed, "code", 100)};
+    else if (is_attendee_search(code_text))
+        return {std::nullopt, site::validate_line(code_text, "code", 100)};
     if (!out.is_undone) { // the form that undoes has the scan's own id
-        const auto hash = base::sha256(base::to_string(once) + number.value_or(out.code));
+        const auto hash = base::sha256(base::to_string(nonce) + number.value_or(out.code));
         std::copy_n(hash.begin(), out.scan_id.bytes.size(), out.scan_id.bytes.begin());
     }
     return {out};
 }
 
 // GET, and the POST of the form that works without JavaScript.
-async::task<http::response> scanner_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> scanner_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto sent = request.method == "POST" ? parse_scanner_form(request) : scanner_form();
+    const auto form = request.method == "POST" ? parse_scanner_form(request) : scanner_form();
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto at = load_entrance_by_link(tx, request);
-        const auto show = find_show(tx, at.show_id).value();
-        const texts::localizer tr(ctx.pages.translations(), {who.language, show.time_zone});
-        nlohmann::json out{{"entrance", at.title}, {"shows_attendee_names", at.shows_attendee_names},
-            {"event", show.title}, {"link", request.path}, {"state", {{base::name_of(at.state), true}}},
-            {"in", 0}, {"all", 0}, {"opens", tr.format_event_time(at.opens_at)},
-            {"once", base::to_string(base::new_uuid())}};
-        if (at.state != entrance_state::open)
+        const auto entrance = load_entrance_by_link(tx, request);
+        const auto show = find_show(tx, entrance.show_id).value();
+        const texts::localizer tr(ctx.pages.translations(), {viewer.language, show.time_zone});
+        nlohmann::json out{{"entrance", entrance.title},
+            {"shows_attendee_names", entrance.shows_attendee_names}, {"event", show.title},
+            {"link", request.path}, {"state", {{base::name_of(entrance.state), true}}}, {"in", 0}, {"all", 0},
+            {"opens", tr.format_event_time(entrance.opens_at)}, {"once", base::to_string(base::new_uuid())}};
+        if (entrance.state != entrance_state::open)
             return out;
-        if (!sent.search.empty()) {
-            out["matches"] = site::json_of(search_tickets_at_door(tx, at, sent.search));
+        if (!form.search.empty()) {
+            out["matches"] = site::json_of(search_tickets_at_door(tx, entrance, form.search));
             out["has_no_match"] = out["matches"].empty();
         }
-        if (sent.entered && sent.entered->is_undone)
-            record_scans(tx, at, {*sent.entered});
-        else if (sent.entered) {
-            const auto result = record_scans(tx, at, {*sent.entered}).front();
-            if (sent.entered->number && result.verdict == "in")
+        if (form.submitted_scan && form.submitted_scan->is_undone)
+            record_scans(tx, entrance, {*form.submitted_scan});
+        else if (form.submitted_scan) {
+            const auto result = record_scans(tx, entrance, {*form.submitted_scan}).front();
+            if (form.submitted_scan->number && result.verdict == "in")
                 out["undo"] = {
-                    {"scan_id", base::to_string(result.scan_id)}, {"number", *sent.entered->number}};
+                    {"scan_id", base::to_string(result.scan_id)}, {"number", *form.submitted_scan->number}};
             out.update({{"verdict", result.verdict}, {"is", {{result.verdict, true}}},
                 {"holder", result.name}, {"kind", result.kind}});
             if (result.first_at)
                 out["first"] = tr.format_time(*result.first_at) + " · " + result.first_entrance.value_or("");
         }
-        const auto today = count_todays_check_ins(tx, at.show_id);
+        const auto today = count_todays_check_ins(tx, entrance.show_id);
         out.update({{"in", today.checked_in}, {"all", today.tickets}});
         return out;
     });
-    auto part = ctx.pages.render_content("scanner", data, reader_of(who));
+    auto part = ctx.pages.render_content("scanner", data, reader_of(viewer));
     part.is_unlisted = true;
     part.scripts = {ctx.pages.asset_path("scanner.js"), ctx.pages.asset_path("offline.js")};
     // A closed entrance's page keeps its script, which sends the rest of the queue and deletes the names.
-    const bool is_gone = data["state"].contains(base::name_of(entrance_state::ended)) ||
-                         data["state"].contains(base::name_of(entrance_state::over));
-    auto out = to_response(part, is_gone ? 410 : 200);
+    const bool is_link_expired = data["state"].contains(base::name_of(entrance_state::ended)) ||
+                                 data["state"].contains(base::name_of(entrance_state::over));
+    auto out = to_response(part, is_link_expired ? 410 : 200);
     out.headers.set("Cache-Control", "no-store");
     co_return out;
 }
@@ -123,32 +123,32 @@ async::task<http::response> offline_ticket_list_route(
     const context& ctx, http::request& request, const visitor&)
 {
     auto list = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto at = load_entrance_by_link(tx, request);
-        if (at.state != entrance_state::open)
+        const auto entrance = load_entrance_by_link(tx, request);
+        if (entrance.state != entrance_state::open)
             throw inactive_link_error();
-        return offline_ticket_list_json(tx, at);
+        return offline_ticket_list_json(tx, entrance);
     });
     co_return http::response::text(200, std::move(list), "application/json");
 }
 
 async::task<http::response> upload_scans_route(const context& ctx, http::request& request, const visitor&)
 {
-    site::body_reader sent(request);
+    site::body_reader body(request);
     std::vector<scan> scans;
-    for (auto& one : sent.objects("scans", max_scans_per_batch)) {
-        const auto number = one.optional_integer("number", 1, INT32_MAX);
-        scans.push_back({site::validate_uuid(one.text("scan_id"), one.field_path("scan_id")),
-            number ? "" : one.text("code"), one.flag("is_admitted"),
-            site::validate_time(one.text("scanned_at"), one.field_path("scanned_at")), number,
-            number && one.optional_flag("is_undone").value_or(false)});
-        one.reject_unread_fields();
+    for (auto& item : body.objects("scans", max_scans_per_batch)) {
+        const auto number = item.optional_integer("number", 1, INT32_MAX);
+        scans.push_back({site::validate_uuid(item.text("scan_id"), item.field_path("scan_id")),
+            number ? "" : item.text("code"), item.flag("is_admitted"),
+            site::validate_time(item.text("scanned_at"), item.field_path("scanned_at")), number,
+            number && item.optional_flag("is_undone").value_or(false)});
+        item.reject_unread_fields();
     }
-    sent.reject_unread_fields();
+    body.reject_unread_fields();
     const auto verdicts = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto at = load_entrance_by_link(tx, request);
-        if (!accepts_scans(at))
+        const auto entrance = load_entrance_by_link(tx, request);
+        if (!accepts_scans(entrance))
             throw inactive_link_error();
-        return record_scans(tx, at, scans);
+        return record_scans(tx, entrance, scans);
     });
     co_return http::response::json(200, {{"scans", site::json_of(verdicts)}});
 }

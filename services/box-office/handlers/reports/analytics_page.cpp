@@ -24,10 +24,10 @@ nlohmann::json revenue_json(const std::vector<revenue_row>& rows, const std::str
 {
     auto out = nlohmann::json::array();
     for (const auto& row : rows) {
-        const auto in = base::parse_currency(row.currency).value();
+        const auto currency = base::parse_currency(row.currency).value();
         out.push_back({{"currency", row.currency}, {"seats", row.seats},
-            {"paid", base::to_decimal_string({row.paid, in})},
-            {"refunded", base::to_decimal_string({row.refunded, in})}});
+            {"paid", base::to_decimal_string({row.paid, currency})},
+            {"refunded", base::to_decimal_string({row.refunded, currency})}});
         if (!name.empty())
             out.back()[name] = row.key;
     }
@@ -38,7 +38,7 @@ nlohmann::json analytics_json(const show_analytics& analytics)
 {
     return {{"sold", analytics.sold}, {"held", analytics.held}, {"free", site::json_of(analytics.free)},
         {"waiting", analytics.waiting}, {"season_pass_tickets", analytics.season_pass_tickets},
-        {"checked_in", analytics.came}, {"orders_without_ticket", analytics.orders_without_ticket},
+        {"checked_in", analytics.checked_in}, {"orders_without_ticket", analytics.orders_without_ticket},
         {"ticket_types", site::json_of(analytics.ticket_types)},
         {"totals", revenue_json(analytics.totals, "")}, {"days", revenue_json(analytics.days, "day")},
         {"sources", revenue_json(analytics.sources, "tracking_tag")}};
@@ -59,7 +59,7 @@ nlohmann::json overview_data(const show& show, const show_analytics& analytics)
     return data;
 }
 
-async::task<http::response> overview_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> overview_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     site::query_reader query(request);
@@ -69,33 +69,33 @@ async::task<http::response> overview_page(const context& ctx, http::request& req
     show_status status;
     event_funnel funnel;
     const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        show = load_viewable_show(tx, who, show_id);
+        show = load_viewable_show(tx, viewer, show_id);
         status = load_show_status(tx, show);
-        funnel = load_event_funnel(tx, show, site::rights_of(who));
+        funnel = load_event_funnel(tx, show, site::rights_of(viewer));
         return load_show_analytics(tx, show);
     });
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto data = overview_data(show, numbers);
-    data["header"] = event_header_data(ctx, who, show, "overview");
-    data["status"] = show_status_data(ctx, who, show, status);
-    data["funnel"] = event_funnel_data(tr, who, show, funnel, numbers);
+    data["header"] = event_header_data(ctx, viewer, show, "overview");
+    data["status"] = show_status_data(ctx, viewer, show, status);
+    data["funnel"] = event_funnel_data(tr, viewer, show, funnel, numbers);
     data["from"] = source;
     if (!source.empty())
         data["counting_link"] = ctx.site_url + show.path() + "?from=" + base::percent_encode(source);
-    auto part = ctx.pages.render_content("event_overview", data, reader_of(who));
+    auto part = ctx.pages.render_content("event_overview", data, reader_of(viewer));
     part.is_wide = true;
     co_return to_response(part);
 }
 
 async::task<http::response> get_analytics_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = load_viewable_show(tx, who, show_id);
+        const auto s = load_viewable_show(tx, viewer, show_id);
         auto out = analytics_json(load_show_analytics(tx, s));
-        out["funnel"] = event_funnel_json(load_event_funnel(tx, s, site::rights_of(who)));
+        out["funnel"] = event_funnel_json(load_event_funnel(tx, s, site::rights_of(viewer)));
         return out;
     });
     co_return http::response::json(200, numbers);

@@ -23,7 +23,7 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int attendees_per_page = 100;
 
@@ -55,7 +55,7 @@ attendee_query parse_attendee_query(const http::request& request)
 
 // Each chip keeps the choice of the other group. A second click on a purchase chip clears it.
 nlohmann::json filter_chips(const site::page_translator& tr, const show& show,
-    const std::vector<participant>& people, const attendee_segment& chosen, bool with_purchases)
+    const std::vector<participant>& people, const attendee_segment& selected, bool with_purchases)
 {
     const auto count = [&](const attendee_segment& segment) {
         return std::ranges::count_if(
@@ -68,19 +68,19 @@ nlohmann::json filter_chips(const site::page_translator& tr, const show& show,
     };
     nlohmann::json out;
     const auto add_status = [&](std::string_view label, attendee_status status, bool applies) {
-        if (applies || chosen.status == status)
-            out["statuses"].push_back(chip(label, {status, chosen.bought}, chosen.status == status));
+        if (applies || selected.status == status)
+            out["statuses"].push_back(chip(label, {status, selected.bought}, selected.status == status));
     };
     const bool has_begun =
         count({attendee_status::attended}) > 0 || (!show.is_cancelled() && show.starts_at <= tr.now());
-    add_status(say("Registered"), attendee_status::registered, true);
-    add_status(say("Attended"), attendee_status::attended, has_begun);
-    add_status(say("No-shows"), attendee_status::no_show, has_begun);
-    add_status(say("Waitlist"), attendee_status::waitlist, count({attendee_status::waitlist}) > 0);
+    add_status(msg("Registered"), attendee_status::registered, true);
+    add_status(msg("Attended"), attendee_status::attended, has_begun);
+    add_status(msg("No-shows"), attendee_status::no_show, has_begun);
+    add_status(msg("Waitlist"), attendee_status::waitlist, count({attendee_status::waitlist}) > 0);
     if (with_purchases)
-        out["purchases"] = {
-            {"chips", {chip(say("Bought other products"), {chosen.status, "yes"}, chosen.bought == "yes"),
-                          chip(say("No other purchases"), {chosen.status, "no"}, chosen.bought == "no")}}};
+        out["purchases"] = {{"chips",
+            {chip(msg("Bought other products"), {selected.status, "yes"}, selected.bought == "yes"),
+                chip(msg("No other purchases"), {selected.status, "no"}, selected.bought == "no")}}};
     return out;
 }
 
@@ -100,26 +100,27 @@ nlohmann::json attendee_data(const texts::localizer& tr, const attendee_row& att
         {"replayed", format_watched_minutes(attendee.recording_seconds)},
         {"stars", attendee.stars ? std::to_string(*attendee.stars) : ""}, {"feedback", attendee.feedback}};
     if (attendee.missed_free_event_count > 0)
-        out["missed"] = tr.plural(say("Registered for {n} other free event and never attended"),
-            say("Registered for {n} other free events and never attended"), attendee.missed_free_event_count);
+        out["missed"] = tr.plural(msg("Registered for {n} other free event and never attended"),
+            msg("Registered for {n} other free events and never attended"), attendee.missed_free_event_count);
     return out;
 }
 
 void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::localizer& tr,
-    const visitor& who, const show& show, const std::vector<participant>& people, const attendee_query& asked)
+    const visitor& viewer, const show& show, const std::vector<participant>& people,
+    const attendee_query& params)
 {
-    attendee_filter filter{.text = asked.text, .limit = attendees_per_page + 1, .offset = asked.offset};
+    attendee_filter filter{.text = params.text, .limit = attendees_per_page + 1, .offset = params.offset};
     filter.people.emplace();
     for (const auto& p : people)
-        if (asked.segment.contains(p))
+        if (params.segment.contains(p))
             filter.people->push_back(p.user_id);
-    if (asked.segment.status == attendee_status::registered && asked.segment.bought.empty())
+    if (params.segment.status == attendee_status::registered && params.segment.bought.empty())
         filter.people->emplace_back(); // the ticket of a deleted account still admits
-    auto rows = list_attendees(tx, who, show.show_id, filter);
+    auto rows = list_attendees(tx, viewer, show.show_id, filter);
     if (site::drop_extra_row(rows, attendees_per_page))
-        data["more"] = asked.at_offset(asked.offset + attendees_per_page);
+        data["more"] = params.at_offset(params.offset + attendees_per_page);
     data["any"] = !rows.empty();
-    const site::contact_links links(tx, who, rows, &attendee_row::user_id);
+    const site::contact_links links(tx, viewer, rows, &attendee_row::user_id);
     for (const auto& attendee : rows) {
         auto row = attendee_data(tr, attendee);
         links.add_to(row, attendee.user_id, attendee.name);
@@ -130,38 +131,38 @@ void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::l
     }
 }
 
-nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, const visitor& who,
-    const show& show, const attendee_query& asked)
+nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, const visitor& viewer,
+    const show& show, const attendee_query& params)
 {
-    const site::page_translator tr(ctx.pages, who);
-    const auto may_edit = [&](site::right needed) {
-        return site::rights_of(who, needed).can_edit(show.course_id);
+    const site::page_translator tr(ctx.pages, viewer);
+    const auto may_edit = [&](site::right required_right) {
+        return site::rights_of(viewer, required_right).can_edit(show.course_id);
     };
     const site::audience_filter buyers{{{"event_buyers", base::to_string(show.show_id)}}};
-    const bool with_purchases = site::find_audience(tx, who, buyers, site::audience_use::list).has_value();
-    if (!with_purchases && !asked.segment.bought.empty())
+    const bool with_purchases = site::find_audience(tx, viewer, buyers, site::audience_use::list).has_value();
+    if (!with_purchases && !params.segment.bought.empty())
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "The sales permission is required.", "bought");
     const auto people = list_participants(tx, show.show_id, with_purchases);
     const bool is_check_in = is_check_in_open(tx, show);
     const bool is_open = show.state == show_state::announced && !show.is_over(tr.now());
-    auto data = filter_chips(tr, show, people, asked.segment, with_purchases);
+    auto data = filter_chips(tr, show, people, params.segment, with_purchases);
     data.update(
-        {{"wide", true}, {"title", show.title}, {"header", event_header_data(ctx, who, show, "attendees")},
-            {"path", show.staff_path() + "/people"}, {"here_query", asked.at_offset(asked.offset)},
-            {"q", asked.text}, {"status", base::name_of(asked.segment.status)},
-            {"bought", asked.segment.bought}, {"may_check_in", is_check_in && may_edit(site::right::sales)},
+        {{"wide", true}, {"title", show.title}, {"header", event_header_data(ctx, viewer, show, "attendees")},
+            {"path", show.staff_path() + "/people"}, {"here_query", params.at_offset(params.offset)},
+            {"q", params.text}, {"status", base::name_of(params.segment.status)},
+            {"bought", params.segment.bought}, {"may_check_in", is_check_in && may_edit(site::right::sales)},
             {"awaits_check_in", is_open && !show.is_online && !is_check_in},
             {"may_add_guest", is_open && !show.is_for_course() && may_edit(site::right::free_access)},
             {"is_for_course", show.is_for_course() && show.is_online && !show.capacity}});
     const texts::localizer at_venue(
-        ctx.pages.translations(), {who.language, show.time_zone}); // as on the scanners
-    add_attendee_rows(data, tx, at_venue, who, show, people, asked);
+        ctx.pages.translations(), {viewer.language, show.time_zone}); // as on the scanners
+    add_attendee_rows(data, tx, at_venue, viewer, show, people, params);
     data["has_people"] = !people.empty() || data["any"] == true;
-    if (asked.text.empty()) // the buttons would reach more people than a search shows
+    if (params.text.empty()) // the buttons would reach more people than a search shows
         data["audience_actions"] =
-            site::audience_actions(tx, who, asked.segment.audience_terms(show.show_id));
-    data["has_no_arrivals"] = asked.segment.status == attendee_status::no_show &&
+            site::audience_actions(tx, viewer, params.segment.audience_terms(show.show_id));
+    data["has_no_arrivals"] = params.segment.status == attendee_status::no_show &&
                               std::ranges::none_of(people, &participant::has_attended);
     for (const auto& o : list_orders_without_ticket(tx, show.show_id))
         data["orders_without_ticket"].push_back({{"order_id", base::to_string(o.order_id)},
@@ -171,66 +172,67 @@ nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, cons
 }
 
 async::task<http::response> render_attendees_page(
-    const context& ctx, http::request& request, const visitor& who, std::string error)
+    const context& ctx, http::request& request, const visitor& viewer, std::string error)
 {
     const auto show_id = site::path_uuid(request, "id");
-    const auto asked = parse_attendee_query(request);
+    const auto params = parse_attendee_query(request);
     auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return attendees_page_data(tx, ctx, who, load_viewable_show(tx, who, show_id), asked);
+        return attendees_page_data(tx, ctx, viewer, load_viewable_show(tx, viewer, show_id), params);
     });
     data["error"] = error;
     co_return to_response(
-        ctx.pages.render_content("event_attendees", data, reader_of(who)), error.empty() ? 200 : 422);
+        ctx.pages.render_content("event_attendees", data, reader_of(viewer)), error.empty() ? 200 : 422);
 }
 
-async::task<http::response> attendees_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> attendees_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    return render_attendees_page(ctx, request, who, {});
+    return render_attendees_page(ctx, request, viewer, {});
 }
 
 // One transaction, which may be sent again after a crash.
 async::task<http::response> handle_manual_check_in(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     const auto ticket_id = site::path_uuid(request, "ticket_id");
-    const auto asked = parse_attendee_query(request);
+    const auto params = parse_attendee_query(request);
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto show = load_viewable_show(tx, who, show_id);
-            site::require_can_edit(who, show.course_id);
-            site::require_can_view(site::rights_of(who, site::right::students), show.course_id);
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto show = load_viewable_show(tx, viewer, show_id);
+            site::require_can_edit(viewer, show.course_id);
+            site::require_can_view(site::rights_of(viewer, site::right::students), show.course_id);
             if (request.path.ends_with("/undo-check-in"))
                 undo_check_in(tx, by, show, ticket_id);
             else
-                check_in_ticket(tx, by, show, ticket_id, ctx.pages.text(who.language, say("Attendee list")));
+                check_in_ticket(
+                    tx, by, show, ticket_id, ctx.pages.text(viewer.language, msg("Attendee list")));
         }));
     if (!error.empty())
-        co_return co_await render_attendees_page(ctx, request, who, std::move(error));
+        co_return co_await render_attendees_page(ctx, request, viewer, std::move(error));
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/people" +
-                                       asked.at_offset(asked.offset) + "#ticket-" +
+                                       params.at_offset(params.offset) + "#ticket-" +
                                        base::to_string(ticket_id));
 }
 
 async::task<http::response> list_attendees_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader query(request);
     attendee_filter filter;
     filter.text = site::validate_line(query.text("q").value_or(""), "q", 100);
-    const auto absent = query.text("absent").value_or("false");
-    site::validate_one_of(absent, "absent", {"true", "false"});
-    filter.only_absent = absent == "true";
+    const auto absent_param = query.text("absent").value_or("false");
+    site::validate_one_of(absent_param, "absent", {"true", "false"});
+    filter.only_absent = absent_param == "true";
     filter.after = query.number("cursor").value_or(0);
     const auto limit = query.limit(attendees_per_page, 500);
     filter.limit = limit + 1;
     query.reject_unread_fields();
     const auto out = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        load_viewable_show(tx, who, show_id);
-        const auto rows = list_attendees(tx, who, show_id, filter);
+        load_viewable_show(tx, viewer, show_id);
+        const auto rows = list_attendees(tx, viewer, show_id, filter);
         auto result = site::list_response(
             "attendees", std::vector<attendee>(rows.begin(), rows.end()), limit, &attendee::number);
         result.update(site::json_of(load_attendance(tx, show_id)));

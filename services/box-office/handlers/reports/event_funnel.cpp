@@ -12,7 +12,7 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string format_sums(const site::page_translator& tr, const std::vector<base::money>& sums)
 {
@@ -38,19 +38,19 @@ nlohmann::json revenue_metrics_data(const site::page_translator& tr, const event
 {
     const auto& figures = funnel.current;
     auto out =
-        nlohmann::json::array({site::metric_json(tr.text(say("Revenue")), format_total_revenue(tr, figures),
-            funnel.previous ? tr.text(say("Previous event: {title}"),
+        nlohmann::json::array({site::metric_json(tr.text(msg("Revenue")), format_total_revenue(tr, figures),
+            funnel.previous ? tr.text(msg("Previous event: {title}"),
                                   {{"title", format_total_revenue(tr, *funnel.previous)}})
                             : "")});
     const auto add = [&](std::string_view title, const revenue_part& part) {
         if (part.orders > 0)
             out.push_back(site::metric_json(tr.text(title), format_sums(tr, part.sums),
-                tr.plural(say("{n} paid order"), say("{n} paid orders"), part.orders)));
+                tr.plural(msg("{n} paid order"), msg("{n} paid orders"), part.orders)));
     };
-    add(say("Tickets"), figures.tickets);
-    add(say("Tips"), figures.tips);
-    add(say("Products"), figures.products);
-    add(say("Of these, through the live offer"), figures.offered);
+    add(msg("Tickets"), figures.tickets);
+    add(msg("Tips"), figures.tips);
+    add(msg("Products"), figures.products);
+    add(msg("Of these, through the live offer"), figures.offered);
     return out;
 }
 
@@ -67,42 +67,42 @@ nlohmann::json daily_seats_chart(const site::page_translator& tr, const show_ana
     const auto span = std::chrono::round<std::chrono::days>(last - start_of(sales.days.back())).count() + 1;
     const site::report_period period(static_cast<int>(span), last, tr.seen_by);
     auto chart = site::period_chart(
-        tr, period, "seats", tr.text(say("Registrations over time")), site::count_scale(tr));
+        tr, period, "seats", tr.text(msg("Registrations over time")), site::count_scale(tr));
     std::vector<std::int64_t> seats(chart.points.size());
     for (const auto& day : sales.days) {
         const auto next = std::ranges::upper_bound(period.bounds, start_of(day));
         seats.at(static_cast<std::size_t>(next - period.bounds.begin() - 1)) += day.seats;
     }
-    chart.series = {{tr.text(say("Seats taken")), site::chart_style::bars, {seats.begin(), seats.end()}}};
+    chart.series = {{tr.text(msg("Seats taken")), site::chart_style::bars, {seats.begin(), seats.end()}}};
     return site::chart_json(chart);
 }
 
 } // namespace
 
-nlohmann::json event_funnel_data(const site::page_translator& tr, const site::visitor& who, const show& show,
-    const event_funnel& funnel, const show_analytics& sales)
+nlohmann::json event_funnel_data(const site::page_translator& tr, const site::visitor& viewer,
+    const show& show, const event_funnel& funnel, const show_analytics& sales)
 {
     if (show.is_draft())
         return nullptr;
-    const auto may = site::rights_of(who, site::right::students);
+    const auto rights = site::rights_of(viewer, site::right::students);
     const auto id = base::to_string(show.show_id);
     const auto registered = "registered:" + id, attended = "attended:" + id, buyers = "event_buyers:" + id;
     const auto list_path = [&](const std::string& audience) {
-        return may.can_view(show.course_id) ? "/admin/students?audience=" + audience : "";
+        return rights.can_view(show.course_id) ? "/admin/students?audience=" + audience : "";
     };
     const auto& people = funnel.current.people;
 
-    site::row_chart chart{tr.text(say("Event funnel")), {}, tr.text(say("This event")),
-        funnel.previous ? tr.text(say("Previous event: {title}"), {{"title", funnel.previous->title}}) : ""};
+    site::row_chart chart{tr.text(msg("Event funnel")), {}, tr.text(msg("This event")),
+        funnel.previous ? tr.text(msg("Previous event: {title}"), {{"title", funnel.previous->title}}) : ""};
     const auto add_step = [&](std::string_view title, int funnel_counts::* count, std::string path) {
         chart.rows.push_back({tr.text(title), people.*count,
             funnel.previous ? std::optional(funnel.previous->people.*count) : std::nullopt, std::move(path)});
     };
-    add_step(say("Clicked the link"), &funnel_counts::clicked, "");
-    add_step(say("Registered"), &funnel_counts::registered, list_path(registered));
-    add_step(say("Attended"), &funnel_counts::attended, list_path(attended));
+    add_step(msg("Clicked the link"), &funnel_counts::clicked, "");
+    add_step(msg("Registered"), &funnel_counts::registered, list_path(registered));
+    add_step(msg("Attended"), &funnel_counts::attended, list_path(attended));
     if (funnel.has_purchases)
-        add_step(say("Attended and bought"), &funnel_counts::bought, list_path(attended + "," + buyers));
+        add_step(msg("Attended and bought"), &funnel_counts::bought, list_path(attended + "," + buyers));
 
     nlohmann::json out{{"chart", site::funnel_json(tr, chart)}, {"metrics", revenue_metrics_data(tr, funnel)},
         {"has_purchases", funnel.has_purchases}, {"has_sources", !funnel.sources.empty()},
@@ -113,17 +113,17 @@ nlohmann::json event_funnel_data(const site::page_translator& tr, const site::vi
                 {{"sentence", tr.text(sentence, {{"n", tr.number(count)}})}, {"count", tr.number(count)},
                     {"list_path", list_path(audience)}, {"is_main", out["follow_ups"].empty()},
                     {"message_path",
-                        may.can_edit(show.course_id) ? "/admin/new-message?audience=" + audience : ""}});
+                        rights.can_edit(show.course_id) ? "/admin/new-message?audience=" + audience : ""}});
     };
     if (funnel.has_purchases)
-        add_follow_up(say("Attended, no other purchases: {n}"), people.attended - people.bought,
+        add_follow_up(msg("Attended, no other purchases: {n}"), people.attended - people.bought,
             attended + ",-" + buyers);
     if (people.attended > 0 || (!show.is_cancelled() && show.starts_at <= tr.now())) {
-        add_follow_up(say("Registered and did not attend: {n}"), people.registered - people.attended,
+        add_follow_up(msg("Registered and did not attend: {n}"), people.registered - people.attended,
             registered + ",-" + attended);
     }
     add_follow_up(
-        say("Bought without attending: {n}"), people.bought_without_attending, buyers + ",-" + attended);
+        msg("Bought without attending: {n}"), people.bought_without_attending, buyers + ",-" + attended);
 
     for (const auto& source : funnel.sources)
         out["sources"].push_back({{"source_title", source.title}, {"source_path", source.path},

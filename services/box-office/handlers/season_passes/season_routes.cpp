@@ -27,11 +27,11 @@ struct season_form_values
 BOOST_DESCRIBE_STRUCT(
     season_form_values, (), (season_id, course_id, title, term, covers, currency, amount, is_enabled))
 
-base::currency parse_season_currency(const std::string& word)
+base::currency parse_season_currency(const std::string& code)
 {
-    if (word != "XTR") // a pass in Stars is rejected later, with the reason
-        site::validate_one_of(word, "currency", {"RUB", "UAH", "USD", "EUR", "USDT", "TON"});
-    return base::parse_currency(word).value();
+    if (code != "XTR") // a pass in Stars is rejected later, with the reason
+        site::validate_one_of(code, "currency", {"RUB", "UAH", "USD", "EUR", "USDT", "TON"});
+    return base::parse_currency(code).value();
 }
 
 // Of a season pass or an offer.
@@ -50,22 +50,23 @@ nlohmann::json season_json(const auto& season)
 
 // `error` names the invalid field if this is the form that was sent.
 nlohmann::json season_form_data(
-    const season_form_values& entered, const season_form_values& sent, const site::form_error& error)
+    const season_form_values& stored, const season_form_values& submitted, const site::form_error& error)
 {
-    const bool is_sent = entered.season_id == sent.season_id;
-    const auto& shown = is_sent ? sent : entered;
-    auto out = site::json_of(shown);
-    out.update({{"is_enabled", shown.is_enabled == "on"}, {"is_year", shown.term == "year"},
-        {"is_of_seller", shown.covers == "seller"}, {"fault", is_sent ? error.sentence : std::string()}});
+    const bool is_submitted = stored.season_id == submitted.season_id;
+    const auto& values = is_submitted ? submitted : stored;
+    auto out = site::json_of(values);
+    out.update({{"is_enabled", values.is_enabled == "on"}, {"is_year", values.term == "year"},
+        {"is_of_seller", values.covers == "seller"},
+        {"fault", is_submitted ? error.sentence : std::string()}});
     for (const auto* c : {"RUB", "UAH", "USD", "EUR", "USDT", "TON"})
-        out["currencies"].push_back({{"value", c}, {"label", c}, {"is_chosen", shown.currency == c}});
+        out["currencies"].push_back({{"value", c}, {"label", c}, {"is_chosen", values.currency == c}});
     return out;
 }
 
 async::task<http::response> render_seasons(
-    const context& ctx, const visitor& who, season_form_values sent, site::form_error error)
+    const context& ctx, const visitor& viewer, season_form_values submitted, site::form_error error)
 {
-    const auto rights = site::rights_of(who);
+    const auto rights = site::rights_of(viewer);
     std::vector<site::course_title> courses;
     std::string usual_currency;
     const auto all = co_await ctx.db.snapshot([&](db::transaction& tx) {
@@ -73,78 +74,82 @@ async::task<http::response> render_seasons(
         const auto first = std::ranges::find_if(
             courses, [&](const site::course_title& course) { return rights.can_edit(course.course_id); });
         if (first != courses.end())
-            usual_currency = find_usual_currency(tx, first->course_id, who.language);
+            usual_currency = find_usual_currency(tx, first->course_id, viewer.language);
         return list_season_passes(tx, rights.viewable_courses());
     });
     nlohmann::json data{{"none", all.empty()}};
-    bool is_sent_new = !error.empty();
+    bool is_new_submission = !error.empty();
     for (const auto& season : all) {
         const season_form_values stored{base::to_string(season.season_id), std::to_string(season.course_id),
             season.title, season.term, season.covers, season.currency,
             base::to_decimal_string(price_of_season(season)), season.is_enabled ? "on" : ""};
-        is_sent_new = is_sent_new && stored.season_id != sent.season_id;
-        data["season_passes"].push_back(season_form_data(stored, sent, error));
+        is_new_submission = is_new_submission && stored.season_id != submitted.season_id;
+        data["season_passes"].push_back(season_form_data(stored, submitted, error));
         data["season_passes"].back().update({{"saved_title", season.title}, {"is_sold", season.is_enabled},
             {"holders", std::to_string(season.holder_count)},
-            {"price", base::format_money(price_of_season(season), who.language)},
+            {"price", base::format_money(price_of_season(season), viewer.language)},
             {"course_title", site::find_course_title(courses, season.course_id)},
             {"may_change", rights.can_edit(season.course_id)},
             {"lacks_" + season.missing, season.is_enabled}});
     }
-    season_form_values fresh{is_sent_new ? sent.season_id : base::to_string(base::new_uuid()), "", "",
-        "month", "course", usual_currency, "", "on"};
+    season_form_values new_season{is_new_submission ? submitted.season_id : base::to_string(base::new_uuid()),
+        "", "", "month", "course", usual_currency, "", "on"};
     std::erase_if(courses, [&](const site::course_title& c) { return !rights.can_edit(c.course_id); });
     if (!courses.empty())
-        data["fresh"] = season_form_data(fresh, sent, error);
+        data["fresh"] = season_form_data(new_season, submitted, error);
     for (const auto& c : courses)
         data["fresh"]["courses"].push_back({{"value", std::to_string(c.course_id)}, {"label", c.title},
-            {"is_chosen", std::to_string(c.course_id) == sent.course_id}});
-    auto part = ctx.pages.render_content("admin_seasons", data, reader_of(who));
+            {"is_chosen", std::to_string(c.course_id) == submitted.course_id}});
+    auto part = ctx.pages.render_content("admin_seasons", data, reader_of(viewer));
     part.is_wide = true;
     co_return to_response(part, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> seasons_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> seasons_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const season_form_values nothing;
+    const season_form_values empty_form;
     const site::form_error none;
-    co_return co_await render_seasons(ctx, who, nothing, none);
+    co_return co_await render_seasons(ctx, viewer, empty_form, none);
 }
 
 // The form has the season pass's id, so a form that is sent twice creates one season pass.
-async::task<http::response> handle_save_season(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_save_season(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto f = site::submitted_form(request);
-    const auto entered = site::read_fields<season_form_values>(f, {"is_enabled"});
+    const auto form_values = site::read_fields<season_form_values>(f, {"is_enabled"});
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto price =
-                site::parse_money_input(entered.amount, parse_season_currency(entered.currency), "amount");
-            save_season_pass(tx, who, by,
-                {site::validate_uuid(entered.season_id, "season_id"),
-                    site::validate_stepik_id(entered.course_id, "course_id"), entered.title, entered.term,
-                    entered.covers, entered.currency, price.amount.parts, entered.is_enabled == "on"});
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto price = site::parse_money_input(
+                form_values.amount, parse_season_currency(form_values.currency), "amount");
+            save_season_pass(tx, viewer, by,
+                {site::validate_uuid(form_values.season_id, "season_id"),
+                    site::validate_stepik_id(form_values.course_id, "course_id"), form_values.title,
+                    form_values.term, form_values.covers, form_values.currency, price.amount.parts,
+                    form_values.is_enabled == "on"});
         }));
     if (!error.empty())
-        co_return co_await render_seasons(ctx, who, entered, error);
+        co_return co_await render_seasons(ctx, viewer, form_values, error);
     co_return http::response::redirect(seasons_path);
 }
 
-async::task<http::response> list_seasons_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> list_seasons_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"season_passes", nlohmann::json::array()}};
-        for (const auto& s : list_season_passes(tx, site::rights_of(who).viewable_courses()))
+        for (const auto& s : list_season_passes(tx, site::rights_of(viewer).viewable_courses()))
             out["season_passes"].push_back(season_json(s));
         return out;
     }));
 }
 
-async::task<http::response> put_season_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> put_season_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     season_pass desired;
@@ -160,18 +165,19 @@ async::task<http::response> put_season_route(const context& ctx, http::request& 
     desired.amount = price->parts;
     desired.is_enabled = body.optional_flag("is_enabled").value_or(true);
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        return site::json_response(200, season_json(save_season_pass(tx, who, by, desired)));
+        return site::json_response(200, season_json(save_season_pass(tx, viewer, by, desired)));
     });
 }
 
-async::task<http::response> own_seasons_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> own_seasons_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"season_passes", nlohmann::json::array()}};
-        for (const auto& s : list_season_offers(tx, who.user_id))
+        for (const auto& s : list_season_offers(tx, viewer.user_id))
             out["season_passes"].push_back(season_json(s));
         return out;
     }));

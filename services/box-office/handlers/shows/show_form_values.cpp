@@ -14,15 +14,15 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 int parse_count(const std::string& text, const std::string& field, int limit, int min_value = 1)
 {
     const auto count = input::parse_integer(text).value;
     if (!count || *count < min_value || *count > limit)
         throw site::validation_error(field,
-            min_value == 0 ? say("Enter a whole number from 0 to {max}.")
-                           : say("Enter a whole number from 1 to {max}."),
+            min_value == 0 ? msg("Enter a whole number from 0 to {max}.")
+                           : msg("Enter a whole number from 1 to {max}."),
             {{"max", std::to_string(limit)}});
     return static_cast<int>(*count);
 }
@@ -91,46 +91,46 @@ show_form_values to_form_values(const show& show, const std::vector<ticket_type>
     return out;
 }
 
-show_input parse_show_form(const show_form_values& entered, std::vector<std::size_t>& rows)
+show_input parse_show_form(const show_form_values& form_values, std::vector<std::size_t>& rows)
 {
     show_input out;
-    out.version = static_cast<int>(site::validate_number(entered.version, "version", 0, 1'000'000'000));
+    out.version = static_cast<int>(site::validate_number(form_values.version, "version", 0, 1'000'000'000));
     auto& show = out.details;
-    show.course_id = site::validate_stepik_id(entered.course_id, "course_id");
-    show.title = entered.title;
-    show.description = entered.description;
-    show.starts_at = site::validate_time_input(entered.start(), "starts_at");
+    show.course_id = site::validate_stepik_id(form_values.course_id, "course_id");
+    show.title = form_values.title;
+    show.description = form_values.description;
+    show.starts_at = site::validate_time_input(form_values.start(), "starts_at");
     show.ends_at =
-        show.starts_at + std::chrono::minutes(parse_count(entered.minutes, "minutes", 14 * 24 * 60));
-    show.time_zone = entered.time_zone;
-    show.is_online = entered.where == "online" || entered.where == "stream";
-    show.is_live = entered.where == "stream" || entered.where == "hall_and_stream";
+        show.starts_at + std::chrono::minutes(parse_count(form_values.minutes, "minutes", 14 * 24 * 60));
+    show.time_zone = form_values.time_zone;
+    show.is_online = form_values.where == "online" || form_values.where == "stream";
+    show.is_live = form_values.where == "stream" || form_values.where == "hall_and_stream";
     if (show.is_live)
         show.recording_days =
-            parse_recording_days(entered.recording_days, "recording_days").value_or(show.recording_days);
-    show.venue = entered.venue;
-    show.host = entered.host;
-    show.join_url = entered.join_url;
-    show.capacity = parse_capacity(entered.capacity, "capacity");
-    show.audience = entered.audience;
-    for (std::size_t row = 0; row < entered.ticket_types.size() && !show.is_for_course(); ++row) {
-        const auto& fields = entered.ticket_types[row];
+            parse_recording_days(form_values.recording_days, "recording_days").value_or(show.recording_days);
+    show.venue = form_values.venue;
+    show.host = form_values.host;
+    show.join_url = form_values.join_url;
+    show.capacity = parse_capacity(form_values.capacity, "capacity");
+    show.audience = form_values.audience;
+    for (std::size_t row = 0; row < form_values.ticket_types.size() && !show.is_for_course(); ++row) {
+        const auto& fields = form_values.ticket_types[row];
         if (!fields.remove.empty() || base::trimmed(fields.title + fields.amount + fields.capacity).empty())
             continue;
-        const auto currency = base::parse_currency(entered.currency);
+        const auto currency = base::parse_currency(form_values.currency);
         if (!currency)
             throw site::invalid("currency", "Unsupported currency.");
-        const bool is_free_webinar = entered.where == "stream" && fields.ticket_type_id.empty() &&
+        const bool is_free_webinar = form_values.where == "stream" && fields.ticket_type_id.empty() &&
                                      base::trimmed(fields.amount).empty();
         if (base::trimmed(fields.amount).empty() && !is_free_webinar)
             throw site::validation_error(
-                ticket_type_input_name(row, "amount"), say("Enter a price, or 0 for a free ticket."));
+                ticket_type_input_name(row, "amount"), msg("Enter a price, or 0 for a free ticket."));
         ticket_type type;
         if (!fields.ticket_type_id.empty())
             type.ticket_type_id =
                 site::validate_uuid(fields.ticket_type_id, ticket_type_input_name(row, "ticket_type_id"));
         type.title = fields.title;
-        type.currency = entered.currency;
+        type.currency = form_values.currency;
         if (!is_free_webinar)
             type.amount =
                 site::parse_money_input(fields.amount, *currency, ticket_type_input_name(row, "amount"))

@@ -49,7 +49,7 @@ show_form_values to_form_values(const show& show, const std::vector<ticket_type>
 
 // A draft without id and poster. `rows` gets the form's row for each ticket type of the input. Throws request_error
 // naming the input.
-show_input parse_show_form(const show_form_values& entered, std::vector<std::size_t>& rows);
+show_input parse_show_form(const show_form_values& form_values, std::vector<std::size_t>& rows);
 
 inline constexpr site::image_field poster_field{"poster", {1280, 1280, 160 * 1024}};
 

@@ -75,11 +75,11 @@ ticket_type parse_ticket_type(site::body_reader& body)
 }
 
 // `poster` is still the file as it was sent.
-show_input parse_show_input(const http::request& request, site::image_body sent)
+show_input parse_show_input(const http::request& request, site::image_body upload)
 {
-    auto& body = sent.fields;
+    auto& body = upload.fields;
     show_input out;
-    out.poster = std::move(sent.file);
+    out.poster = std::move(upload.file);
     auto& show = out.details;
     show.show_id = site::path_uuid(request, "show_id");
     show.course_id = body.integer("course_id");
@@ -100,13 +100,14 @@ show_input parse_show_input(const http::request& request, site::image_body sent)
     show.state = site::validate_choice_among(
         body.optional_text("state").value_or("draft"), "state", editable_show_states);
     out.version = body.optional_integer("version", 0, 1'000'000'000);
-    for (auto& one : body.objects("ticket_types", max_ticket_types))
-        out.ticket_types.push_back(parse_ticket_type(one));
+    for (auto& item : body.objects("ticket_types", max_ticket_types))
+        out.ticket_types.push_back(parse_ticket_type(item));
     body.reject_unread_fields();
     return out;
 }
 
-async::task<http::response> list_shows_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> list_shows_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto limit = query.limit(50, 100);
@@ -115,85 +116,88 @@ async::task<http::response> list_shows_route(const context& ctx, http::request& 
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"shows", nlohmann::json::array()}, {"next_cursor", nullptr}};
         for (const auto& show :
-            list_course_shows(tx, site::rights_of(who).viewable_courses(), limit + 1, skipped))
+            list_course_shows(tx, site::rights_of(viewer).viewable_courses(), limit + 1, skipped))
             if (std::ssize(out["shows"]) < limit)
-                out["shows"].push_back(staff_show_json(tx, redact_for_staff(show, who)));
+                out["shows"].push_back(staff_show_json(tx, redact_for_staff(show, viewer)));
             else
                 out["next_cursor"] = std::to_string(skipped + limit);
         return out;
     }));
 }
 
-async::task<http::response> get_show_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> get_show_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return staff_show_json(tx, load_viewable_show(tx, who, id));
+        return staff_show_json(tx, load_viewable_show(tx, viewer, id));
     }));
 }
 
-async::task<http::response> put_show_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> put_show_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     auto desired =
-        parse_show_input(request, co_await site::read_image_body(who.user_id, request, poster_field.name));
-    site::require_can_edit(site::rights_of(who), desired.details.course_id, "course_id");
+        parse_show_input(request, co_await site::read_image_body(viewer.user_id, request, poster_field.name));
+    site::require_can_edit(site::rights_of(viewer), desired.details.course_id, "course_id");
     if (desired.poster && !desired.poster->empty())
-        desired.poster = co_await site::reencode_image(who.user_id, poster_field, std::move(*desired.poster));
-    const auto by = who.as_actor(request);
+        desired.poster =
+            co_await site::reencode_image(viewer.user_id, poster_field, std::move(*desired.poster));
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        return site::json_response(200, staff_show_json(tx, save_show(tx, who, by, desired)));
+        return site::json_response(200, staff_show_json(tx, save_show(tx, viewer, by, desired)));
     });
 }
 
-async::task<http::response> delete_show_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> delete_show_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "show_id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        delete_draft(tx, who, by, id);
+        delete_draft(tx, viewer, by, id);
         return site::stored_response{204, {}};
     });
 }
 
 async::task<http::response> get_cancellation_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return cancellation_json(tx, load_viewable_show(tx, who, id));
+        return cancellation_json(tx, load_viewable_show(tx, viewer, id));
     }));
 }
 
-async::task<http::response> cancel_show_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> cancel_show_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "show_id");
     site::body_reader body(request);
     const bool refunds = body.flag("refund");
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto show = cancel_show(tx, who, by, id);
+        const auto show = cancel_show(tx, viewer, by, id);
         if (refunds)
-            refund_show(tx, who, by, show);
+            refund_show(tx, viewer, by, show);
         return site::json_response(200, cancellation_json(tx, show));
     });
 }
 
-async::task<http::response> own_shows_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> own_shows_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"shows", nlohmann::json::array()}};
-        for (auto show : list_visible_shows(tx, who.user_id)) {
-            const auto mine = load_admission(tx, show.show_id, who.user_id);
-            if (!mine.is_admitted)
+        for (auto show : list_visible_shows(tx, viewer.user_id)) {
+            const auto viewer_admission = load_admission(tx, show.show_id, viewer.user_id);
+            if (!viewer_admission.is_admitted)
                 show.join_url.clear();
-            if (mine.recording_days)
+            if (viewer_admission.recording_days)
                 show.join_url = ctx.site_url + show.live_path();
-            out["shows"].push_back(show_json(show, list_ticket_offers(tx, show.show_id, who.user_id)));
-            out["shows"].back()["tickets"] = mine.tickets;
+            out["shows"].push_back(show_json(show, list_ticket_offers(tx, show.show_id, viewer.user_id)));
+            out["shows"].back()["tickets"] = viewer_admission.tickets;
         }
         return out;
     }));

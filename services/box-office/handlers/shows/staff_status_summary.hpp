@@ -10,6 +10,6 @@ namespace coursegate::box_office {
 
 // The data of event_status.part.html: the show's time, its totals, its link, and what is still missing.
 nlohmann::json show_status_data(
-    const context& ctx, const visitor& who, const show& show, const show_status& status);
+    const context& ctx, const visitor& viewer, const show& show, const show_status& status);
 
 } // namespace coursegate::box_office

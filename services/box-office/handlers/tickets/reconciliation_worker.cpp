@@ -25,14 +25,14 @@ struct ticket_purchase_handler
 
 async::task<void> reconcile_all_tickets(db::pool& db, const base::keyring& keys)
 {
-    const auto uneven = co_await db.transact([&](db::transaction& tx) {
+    const auto unreconciled = co_await db.transact([&](db::transaction& tx) {
         ensure_signing_key(tx, keys); // an entrance that is made before the first sale needs the key, too
         return list_unreconciled_orders(tx);
     });
     auto reconcile = [&](db::transaction& tx, const base::uuid& order_id) {
         reconcile_order(tx, keys, order_id);
     };
-    co_await db::transact_each(db, uneven, "could not issue tickets for an order", reconcile);
+    co_await db::transact_each(db, unreconciled, "could not issue tickets for an order", reconcile);
 }
 
 } // namespace

@@ -17,31 +17,31 @@ namespace coursegate::box_office {
 namespace {
 
 // The routes require the `refunds` permission. As in billing, it counts only together with `sales`.
-show load_show_for_refunds(db::transaction& tx, const http::request& request, const visitor& who)
+show load_show_for_refunds(db::transaction& tx, const http::request& request, const visitor& viewer)
 {
-    auto s = load_viewable_show(tx, who, site::path_uuid(request, "id"));
-    site::require_can_view(site::rights_of(who, site::right::sales), s.course_id, "id");
+    auto s = load_viewable_show(tx, viewer, site::path_uuid(request, "id"));
+    site::require_can_view(site::rights_of(viewer, site::right::sales), s.course_id, "id");
     return s;
 }
 
 void apply_refund_decision(
-    db::transaction& tx, const context& ctx, const http::request& request, const visitor& who, bool grants)
+    db::transaction& tx, const context& ctx, const http::request& request, const visitor& viewer, bool grants)
 {
-    const auto show = load_show_for_refunds(tx, request, who);
-    site::require_can_edit(who, show.course_id);
-    require_own_sales(tx, who, show);
+    const auto show = load_show_for_refunds(tx, request, viewer);
+    site::require_can_edit(viewer, show.course_id);
+    require_own_sales(tx, viewer, show);
     decide_refund_request(
-        tx, ctx.keys, who.as_actor(request), show.show_id, site::path_uuid(request, "ticket_id"), grants);
+        tx, ctx.keys, viewer.as_actor(request), show.show_id, site::path_uuid(request, "ticket_id"), grants);
 }
 
 async::task<http::response> render_refund_requests(
-    const context& ctx, http::request& request, const visitor& who, std::string error)
+    const context& ctx, http::request& request, const visitor& viewer, std::string error)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto show = load_show_for_refunds(tx, request, who);
+        const auto show = load_show_for_refunds(tx, request, viewer);
         nlohmann::json out{{"show_title", show.title}, {"show_path", show.staff_path()}, {"error", error},
-            {"may_answer", site::rights_of(who).can_edit(show.course_id)}};
+            {"may_answer", site::rights_of(viewer).can_edit(show.course_id)}};
         for (const auto& refund_request : list_refund_requests(tx, show.show_id))
             out["requests"].push_back(
                 {{"ticket_id", base::to_string(refund_request.requested_ticket.ticket_id)},
@@ -59,33 +59,34 @@ async::task<http::response> render_refund_requests(
 }
 
 async::task<http::response> refund_requests_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    return render_refund_requests(ctx, request, who, "");
+    return render_refund_requests(ctx, request, viewer, "");
 }
 
 async::task<http::response> handle_refund_decision(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto f = site::submitted_form(request);
     const auto answer = f.text("answer");
     f.reject_unread_fields();
     site::validate_one_of(answer, "answer", {"grant", "decline"});
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who,
-        ctx.db.transact(
-            [&](db::transaction& tx) { apply_refund_decision(tx, ctx, request, who, answer == "grant"); }));
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            apply_refund_decision(tx, ctx, request, viewer, answer == "grant");
+        }));
     if (!error.empty())
-        co_return co_await render_refund_requests(ctx, request, who, error);
+        co_return co_await render_refund_requests(ctx, request, viewer, error);
     co_return http::response::redirect(
         "/admin/events/" + base::to_string(site::path_uuid(request, "id")) + "/refund-requests");
 }
 
 async::task<http::response> list_refund_requests_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return list_refund_requests(tx, load_show_for_refunds(tx, request, who).show_id);
+        return list_refund_requests(tx, load_show_for_refunds(tx, request, viewer).show_id);
     });
     nlohmann::json out{{"requests", nlohmann::json::array()}};
     for (const auto& refund_request : found)
@@ -99,14 +100,14 @@ async::task<http::response> list_refund_requests_route(
 }
 
 async::task<http::response> decide_refund_request_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const bool is_granted = body.flag("is_granted");
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        apply_refund_decision(tx, ctx, request, who, is_granted);
+        apply_refund_decision(tx, ctx, request, viewer, is_granted);
         return site::stored_response{204, ""};
     });
 }

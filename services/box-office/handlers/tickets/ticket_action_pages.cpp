@@ -21,17 +21,17 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // What the partial `ticket_summary` shows.
 nlohmann::json ticket_summary_data(
-    db::transaction& tx, const context& ctx, const visitor& who, const ticket& ticket)
+    db::transaction& tx, const context& ctx, const visitor& viewer, const ticket& ticket)
 {
     const auto show = find_show(tx, ticket.show_id).value();
     return {{"path", "/tickets/" + base::to_string(ticket.ticket_id)}, {"show_path", show.path()},
         {"show_title", ticket.show_title}, {"ticket_type_title", ticket.ticket_type_title},
         {"number", std::to_string(ticket.number)},
-        {"when", site::page_translator(ctx.pages, who).format_event_time(show.starts_at, show.zone())},
+        {"when", site::page_translator(ctx.pages, viewer).format_event_time(show.starts_at, show.zone())},
         {"venue", show.venue}};
 }
 
@@ -44,36 +44,36 @@ struct action_outcome
 
 // `page` is the template: ticket_transfer, ticket_name or ticket_return.
 async::task<http::response> render_action_page(
-    const context& ctx, http::request& request, const visitor& who, std::string page, action_outcome after)
+    const context& ctx, http::request& request, const visitor& viewer, std::string page, action_outcome after)
 {
     const auto ticket_id = site::path_uuid(request, "id");
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto ticket = load_own_ticket(tx, ticket_id, who.user_id);
-        auto out = ticket_summary_data(tx, ctx, who, ticket);
+        const auto ticket = load_own_ticket(tx, ticket_id, viewer.user_id);
+        auto out = ticket_summary_data(tx, ctx, viewer, ticket);
         out.update({{"name", ticket.holder_name}, {"has_pending_transfer", ticket.has_pending_transfer},
             {"is_buyer", ticket.buyer_id == ticket.holder_id},
             {"order_id", base::to_string(ticket.order_id)}});
-        auto obstacle = transfer_denial_reason(ticket, base::now());
+        auto denial_reason = transfer_denial_reason(ticket, base::now());
         if (page == "ticket_return") {
             const auto terms = load_refund_terms(tx, ticket);
-            obstacle = terms.obstacle;
+            denial_reason = terms.denial_reason;
             out.update(
                 {{"needs_approval", terms.needs_approval}, {"parts", std::to_string(terms.amount.parts)},
                     {"money", terms.amount.parts > 0 ? base::format_money(terms.amount, tr.language()) : ""},
                     {"percent", terms.percent < 100 ? std::to_string(terms.percent) : ""},
                     {"can_transfer", ticket.can_transfer}});
         }
-        out["blocked_reason"] = obstacle.empty() ? "" : tr.text(obstacle);
-        out["error"] = obstacle.empty() ? after.error : "";
+        out["blocked_reason"] = denial_reason.empty() ? "" : tr.text(denial_reason);
+        out["error"] = denial_reason.empty() ? after.error : "";
         return out;
     });
     if (!after.secret.empty()) {
         const auto link = ctx.site_url + transfer_link_path(after.secret);
-        const auto news = tr.text(say("A ticket for you: “{title}”"), {{"title", data["show_title"]}});
+        const auto headline = tr.text(msg("A ticket for you: “{title}”"), {{"title", data["show_title"]}});
         data["offer"] = {
             {"link", link}, {"telegram", "https://t.me/share/url?url=" + base::percent_encode(link) +
-                                             "&text=" + base::percent_encode(news)}};
+                                             "&text=" + base::percent_encode(headline)}};
     }
     co_return site::to_response(
         ctx.pages.render_content(page, data, tr.seen_by), after.error.empty() ? 200 : 422);
@@ -81,54 +81,54 @@ async::task<http::response> render_action_page(
 
 site::route_handler action_page_handler(const context& ctx, const char* page)
 {
-    return [&ctx, page](http::request& request, const visitor& who) {
-        return render_action_page(ctx, request, who, page, {});
+    return [&ctx, page](http::request& request, const visitor& viewer) {
+        return render_action_page(ctx, request, viewer, page, {});
     };
 }
 
 // The response is the page itself, because the link's secret exists only now.
 async::task<http::response> handle_create_transfer(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::submitted_form(request).reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
     action_outcome after;
     after.error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            after.secret = create_transfer_link(tx, lock_own_ticket(tx, ticket_id, who.user_id));
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            after.secret = create_transfer_link(tx, lock_own_ticket(tx, ticket_id, viewer.user_id));
         }));
-    co_return co_await render_action_page(ctx, request, who, "ticket_transfer", after);
+    co_return co_await render_action_page(ctx, request, viewer, "ticket_transfer", after);
 }
 
 async::task<http::response> handle_cancel_transfer(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::submitted_form(request).reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
     co_await ctx.db.transact(
-        [&](db::transaction& tx) { cancel_transfer(tx, lock_own_ticket(tx, ticket_id, who.user_id)); });
+        [&](db::transaction& tx) { cancel_transfer(tx, lock_own_ticket(tx, ticket_id, viewer.user_id)); });
     co_return http::response::redirect("/tickets");
 }
 
 async::task<http::response> handle_set_attendee_name(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto f = site::submitted_form(request);
     const auto name = f.text_if_sent("name").value_or("");
     f.reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
     auto change = [&](db::transaction& tx) {
-        set_attendee_name(tx, lock_own_ticket(tx, ticket_id, who.user_id), name);
+        set_attendee_name(tx, lock_own_ticket(tx, ticket_id, viewer.user_id), name);
     };
     action_outcome after;
-    after.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    after.error = co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact(change));
     if (after.error.empty())
         co_return http::response::redirect("/tickets");
-    co_return co_await render_action_page(ctx, request, who, "ticket_name", after);
+    co_return co_await render_action_page(ctx, request, viewer, "ticket_name", after);
 }
 
 async::task<http::response> handle_return_ticket(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
     const auto parts =
@@ -136,55 +136,55 @@ async::task<http::response> handle_return_ticket(
     const bool is_request = form.text_if_sent("ask").has_value();
     form.reject_unread_fields();
     const auto ticket_id = site::path_uuid(request, "id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     auto change = [&](db::transaction& tx) {
-        return_ticket(tx, ctx.keys, by, ticket_id, who.user_id, parts, is_request);
+        return_ticket(tx, ctx.keys, by, ticket_id, viewer.user_id, parts, is_request);
     };
     action_outcome after;
-    after.error = co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact(change));
+    after.error = co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact(change));
     if (after.error.empty())
         co_return http::response::redirect("/tickets/" + base::to_string(ticket_id) + "/return");
-    co_return co_await render_action_page(ctx, request, who, "ticket_return", after);
+    co_return co_await render_action_page(ctx, request, viewer, "ticket_return", after);
 }
 
 // Opening the page changes nothing, because messengers open links for their previews. The page names no person.
 async::task<http::response> accept_transfer_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto& secret = request.path_parameters.at("secret_offer");
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        nlohmann::json out{{"is_open", false}, {"is_known", who.is_authenticated()}};
+        nlohmann::json out{{"is_open", false}, {"is_known", viewer.is_authenticated()}};
         if (const auto t = find_pending_transfer(tx, secret)) {
-            out.update(ticket_summary_data(tx, ctx, who, *t));
-            out.update({{"is_open", true}, {"is_own", t->holder_id == who.user_id},
+            out.update(ticket_summary_data(tx, ctx, viewer, *t));
+            out.update({{"is_open", true}, {"is_own", t->holder_id == viewer.user_id},
                 {"here", transfer_link_path(secret)},
                 {"sign_in", "/login?next=" + base::percent_encode(transfer_link_path(secret))}});
         }
         return out;
     });
-    auto part = ctx.pages.render_content("ticket_accept_transfer", data, site::reader_of(who));
+    auto part = ctx.pages.render_content("ticket_accept_transfer", data, site::reader_of(viewer));
     part.is_unlisted = true;
     co_return site::to_response(part, data["is_open"] == true ? 200 : 404);
 }
 
 async::task<http::response> handle_accept_transfer(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::submitted_form(request).reject_unread_fields();
     const auto& secret = request.path_parameters.at("secret_offer");
-    const auto by = who.as_actor(request);
-    bool is_lent = false;
-    bool is_taken = false;
-    co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+    const auto by = viewer.as_actor(request);
+    bool is_delegated_session = false;
+    bool is_accepted = false;
+    co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
         const auto offered = find_pending_transfer(tx, secret);
-        is_lent = offered && is_author_issued_session(tx, who.session_id, offered->course_id);
-        is_taken = !is_lent && accept_transfer(tx, by, secret, who.user_id).has_value();
-    }));         // the page says why by itself
-    if (is_lent) // another author's ticket would end the session, which may be the person's only means of signing in
+        is_delegated_session = offered && is_author_issued_session(tx, viewer.session_id, offered->course_id);
+        is_accepted = !is_delegated_session && accept_transfer(tx, by, secret, viewer.user_id).has_value();
+    }));                      // the page says why by itself
+    if (is_delegated_session) // another author's ticket would end the session, which may be the person's only means of signing in
         co_return redirect_to_sign_in_setup(transfer_link_path(secret));
-    if (is_taken)
+    if (is_accepted)
         co_return http::response::redirect("/tickets");
-    co_return co_await accept_transfer_page(ctx, request, who);
+    co_return co_await accept_transfer_page(ctx, request, viewer);
 }
 
 } // namespace

@@ -16,53 +16,54 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Returns the new URL. If the response is lost, nobody knows that URL, and the next request makes another.
 std::string renew_calendar_link(
-    const context& ctx, db::transaction& tx, const site::actor& by, const visitor& who)
+    const context& ctx, db::transaction& tx, const site::actor& by, const visitor& viewer)
 {
     const auto token = generate_link_secret();
-    set_calendar_link(tx, by, who.user_id, token);
+    set_calendar_link(tx, by, viewer.user_id, token);
     return ctx.site_url + "/ticket-calendar/" + token + "/events.ics";
 }
 
 async::task<http::response> handle_calendar_link_form(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto f = site::submitted_form(request);
-    const auto what = f.text("what");
+    const auto action = f.text("what");
     f.reject_unread_fields();
-    site::validate_one_of(what, "what", {"renew", "off"});
-    const bool is_lent = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return what == "renew" && is_author_issued_session(tx, who.session_id); });
-    if (is_lent) // the URL would outlive the session, and reveal other authors' shows to the author who issued it
+    site::validate_one_of(action, "what", {"renew", "off"});
+    const bool is_delegated_session = co_await ctx.db.read_once([&](db::transaction& tx) {
+        return action == "renew" && is_author_issued_session(tx, viewer.session_id);
+    });
+    if (is_delegated_session) // the URL would outlive the session, and reveal other authors' shows to the author who issued it
         co_return redirect_to_sign_in_setup("/tickets");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto address = co_await ctx.db.transact([&](db::transaction& tx) {
-        if (what == "renew")
-            return renew_calendar_link(ctx, tx, by, who);
-        set_calendar_link(tx, by, who.user_id, "");
+        if (action == "renew")
+            return renew_calendar_link(ctx, tx, by, viewer);
+        set_calendar_link(tx, by, viewer.user_id, "");
         return std::string();
     });
     if (address.empty())
         co_return http::response::redirect("/tickets");
     const auto webcal = "webcal" + address.substr(base::split_url(address).scheme.size());
     const nlohmann::json data{{"address", address}, {"webcal", webcal},
-        {"in_app", who.auth.signed_in_by == "mini_app"},
+        {"in_app", viewer.auth.signed_in_by == "mini_app"},
         {"google", "https://calendar.google.com/calendar/render?cid=" + base::percent_encode(webcal)}};
-    co_return site::to_response(ctx.pages.render_content("ticket_calendar", data, site::reader_of(who)));
+    co_return site::to_response(ctx.pages.render_content("ticket_calendar", data, site::reader_of(viewer)));
 }
 
 async::task<http::response> update_calendar_link_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         if (request.method == "POST")
-            return site::json_response(200, {{"address", renew_calendar_link(ctx, tx, by, who)}});
-        set_calendar_link(tx, by, who.user_id, "");
+            return site::json_response(200, {{"address", renew_calendar_link(ctx, tx, by, viewer)}});
+        set_calendar_link(tx, by, viewer.user_id, "");
         return site::stored_response{204, {}};
     });
 }
@@ -78,7 +79,7 @@ async::task<http::response> serve_calendar_feed(const context& ctx, http::reques
     std::vector<site::calendar_event> events;
     for (const auto& s : found->shows)
         events.push_back(calendar_event_of(ctx, s, tr));
-    auto out = site::icalendar_response(tr.text(say("My events")), events, tr.now());
+    auto out = site::icalendar_response(tr.text(msg("My events")), events, tr.now());
     out.headers.set("X-Robots-Tag", "noindex");
     co_return out;
 }
@@ -99,13 +100,13 @@ site::calendar_event calendar_event_of(const context& ctx, const show& show, con
     out.sequence = show.sequence;
     out.is_cancelled = show.is_cancelled();
     out.summary = show.title;
-    out.location = show.is_online ? tr.text(say("Online")) : show.venue;
+    out.location = show.is_online ? tr.text(msg("Online")) : show.venue;
     out.url = ctx.site_url + (show.is_live && show.is_online ? show.live_path() : show.path());
     out.description = out.url;
     if (show.has_venue_and_stream())
-        out.description += "\n" + tr.text(say("Live stream")) + ": " + ctx.site_url + show.live_path();
+        out.description += "\n" + tr.text(msg("Live stream")) + ": " + ctx.site_url + show.live_path();
     if (!show.is_for_course())
-        out.description += "\n" + tr.text(say("My tickets")) + ": " + ctx.site_url + "/tickets";
+        out.description += "\n" + tr.text(msg("My tickets")) + ": " + ctx.site_url + "/tickets";
     return out;
 }
 

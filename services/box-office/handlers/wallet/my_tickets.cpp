@@ -21,14 +21,15 @@ namespace {
 
 // A buyer can be here before billing's event. The missing tickets are issued at once; if that fails, the sweep makes
 // them.
-async::task<wallet> reconcile_and_load_wallet(const context& ctx, http::request& request, const visitor& who)
+async::task<wallet> reconcile_and_load_wallet(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto read = [&](db::transaction& tx) { return load_wallet(tx, ctx.keys, who.user_id); };
+    auto read = [&](db::transaction& tx) { return load_wallet(tx, ctx.keys, viewer.user_id); };
     auto found = co_await ctx.db.snapshot(read);
     if (found.awaited.empty())
         co_return found;
     auto reconcile = [&](db::transaction& tx) {
-        reconcile_tickets(tx, ctx.keys, who.user_id);
+        reconcile_tickets(tx, ctx.keys, viewer.user_id);
         return read(tx);
     };
     try {
@@ -73,13 +74,14 @@ void keep_tickets_of_order(wallet& all, const std::string& order_id, const std::
 
 // The next show that the reader attends is on top. Recordings and cancelled shows follow the coming ones, and all
 // others are collapsed. With ?order= and ?item=: the fragment for the confirmation page, or 204 without a valid ticket.
-async::task<http::response> own_tickets_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> own_tickets_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto found = co_await reconcile_and_load_wallet(ctx, request, who);
+    auto found = co_await reconcile_and_load_wallet(ctx, request, viewer);
     const auto item = request.query.get("item");
     if (item)
         keep_tickets_of_order(found, request.query.get("order").value_or(""), *item);
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"pending_events", nlohmann::json::array()}, {"waits", !found.awaited.empty()},
         {"has_calendar_link", found.has_calendar_link}, {"earlier", nlohmann::json::array()},
         {"as_of", tr.with_full_dates().format_event_time(tr.now())}};
@@ -87,31 +89,35 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
         data["pending_events"].push_back({{"show_title", title}});
     bool has_next = false;
     for (const auto& [show, channels, tickets] : found.shows) {
-        auto one = ticket_show_data(ctx, show, who);
+        auto show_data = ticket_show_data(ctx, show, viewer);
         const auto valid = std::ranges::find(tickets, own_ticket_status::valid, &own_ticket::status);
         const bool is_valid = valid != tickets.end();
         for (const auto& own : tickets) {
             auto line = ticket_card_data(ctx, tr, own, show);
             line["is_open"] = is_valid && !has_next && own.details.has_entrance && &own == &*valid;
-            one[own.status == own_ticket_status::valid ? "valid" : "others"].push_back(std::move(line));
+            show_data[own.status == own_ticket_status::valid ? "valid" : "others"].push_back(std::move(line));
         }
-        one["has_others"] = one.contains("others");
+        show_data["has_others"] = show_data.contains("others");
         const bool watches = std::ranges::any_of(tickets,
-            [&](const auto& t) { return t.details.may_watch && t.details.holder_id == who.user_id; });
+            [&](const auto& t) { return t.details.may_watch && t.details.holder_id == viewer.user_id; });
         if (watches)
-            one["watch"] = {{"live_path", show.live_path()}, {"is_second", has_next || !is_valid}};
+            show_data["watch"] = {{"live_path", show.live_path()}, {"is_second", has_next || !is_valid}};
         if (is_valid)
-            one["admits"] = {{"join_url", show.is_online ? show.join_url : ""}, {"is_second", has_next},
+            show_data["admits"] = {{"join_url", show.is_online ? show.join_url : ""}, {"is_second", has_next},
                 {"channels", channels}, {"first_code", valid->code},
                 {"google", site::google_calendar_url(calendar_event_of(ctx, show, tr))}};
         has_next = has_next || is_valid;
-        const bool is_news = show.is_cancelled() && !show.is_over(tr.now()) &&
-                             std::ranges::any_of(tickets,
-                                 [](const auto& t) { return t.status != own_ticket_status::transferred; });
-        if (is_valid || is_news || watches)
-            data[is_valid ? "ahead" : watches ? "recorded" : "cancelled_tickets"].push_back(std::move(one));
+        const bool shows_cancellation =
+            show.is_cancelled() && !show.is_over(tr.now()) && std::ranges::any_of(tickets, [](const auto& t) {
+                return t.status != own_ticket_status::transferred;
+            });
+        if (is_valid || shows_cancellation || watches)
+            data[is_valid  ? "ahead"
+                 : watches ? "recorded"
+                           : "cancelled_tickets"]
+                .push_back(std::move(show_data));
         else
-            data["earlier"].insert(data["earlier"].begin(), std::move(one));
+            data["earlier"].insert(data["earlier"].begin(), std::move(show_data));
     }
     if (item) {
         data["item"] = *item;
@@ -125,12 +131,13 @@ async::task<http::response> own_tickets_page(const context& ctx, http::request& 
     co_return site::to_response(part);
 }
 
-async::task<http::response> list_own_tickets(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> list_own_tickets(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const auto found = co_await reconcile_and_load_wallet(ctx, request, who);
-    const auto text_if = [](bool is, const std::string& text) {
-        return is ? nlohmann::json(text) : nlohmann::json();
+    const auto found = co_await reconcile_and_load_wallet(ctx, request, viewer);
+    const auto text_if = [](bool condition, const std::string& text) {
+        return condition ? nlohmann::json(text) : nlohmann::json();
     };
     nlohmann::json out{{"tickets", nlohmann::json::array()}, {"pending_events", found.awaited}};
     for (const auto& [show, channels, tickets] : found.shows)
@@ -155,9 +162,9 @@ async::task<http::response> list_own_tickets(const context& ctx, http::request& 
 
 } // namespace
 
-nlohmann::json ticket_show_data(const context& ctx, const show& show, const visitor& who)
+nlohmann::json ticket_show_data(const context& ctx, const show& show, const visitor& viewer)
 {
-    const auto tr = site::page_translator(ctx.pages, who).with_full_dates(); // tickets are kept offline
+    const auto tr = site::page_translator(ctx.pages, viewer).with_full_dates(); // tickets are kept offline
     return {{"show_title", show.title}, {"show_path", show.path()},
         {"when", tr.format_event_time(show.starts_at, show.zone())},
         {"stream_when", format_stream_start(tr, show)}, {"map_url", map_url(show)}, {"venue", show.venue},

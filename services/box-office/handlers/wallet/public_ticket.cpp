@@ -19,7 +19,7 @@
 namespace coursegate::box_office {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 struct public_ticket_view
 {
@@ -33,9 +33,9 @@ struct public_ticket_view
 };
 
 public_ticket_view rejected_code_view(
-    const context& ctx, const visitor& who, int status, std::string_view heading, std::string_view why)
+    const context& ctx, const visitor& viewer, int status, std::string_view heading, std::string_view why)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto part =
         ctx.pages.message_page(tr.text(heading), tr.text(why), site::home_path(tr.seen_by), tr.seen_by);
     part.is_unlisted = true;
@@ -51,34 +51,35 @@ public_ticket_view load_ticket_view(const context& ctx, db::transaction& tx, con
 }
 
 async::task<public_ticket_view> load_ticket_by_code(
-    const context& ctx, const http::request& request, const visitor& who)
+    const context& ctx, const http::request& request, const visitor& viewer)
 {
     co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto coded = find_ticket_by_code(tx, request.path_parameters.at("secret_code"));
-        if (!coded)
-            return rejected_code_view(ctx, who, 404, say("Invalid ticket"),
-                say("This code was not issued by us or has been replaced. If you have a ticket, you can find "
+        const auto match = find_ticket_by_code(tx, request.path_parameters.at("secret_code"));
+        if (!match)
+            return rejected_code_view(ctx, viewer, 404, msg("Invalid ticket"),
+                msg("This code was not issued by us or has been replaced. If you have a ticket, you can find "
                     "its code under “Tickets”."));
-        if (!coded->is_current)
-            return rejected_code_view(ctx, who, 410, say("This code is no longer valid"),
-                say("The ticket was transferred, and its new holder has a new code."));
-        const auto& ticket = coded->found;
+        if (!match->is_current)
+            return rejected_code_view(ctx, viewer, 410, msg("This code is no longer valid"),
+                msg("The ticket was transferred, and its new holder has a new code."));
+        const auto& ticket = match->found;
         if (ticket.state != ticket_state::valid)
-            return rejected_code_view(ctx, who, 410, say("This ticket was returned"),
-                ticket.is_cancelled ? say("This event has been cancelled.")
-                                    : say("Its code is no longer valid for entry."));
+            return rejected_code_view(ctx, viewer, 410, msg("This ticket was returned"),
+                ticket.is_cancelled ? msg("This event has been cancelled.")
+                                    : msg("Its code is no longer valid for entry."));
         return load_ticket_view(ctx, tx, ticket);
     });
 }
 
-async::task<http::response> public_ticket_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> public_ticket_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto view = co_await load_ticket_by_code(ctx, request, who);
+    auto view = co_await load_ticket_by_code(ctx, request, viewer);
     if (view.error_response)
         co_return std::move(*view.error_response);
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const bool is_over = view.for_show.is_over(tr.now());
-    auto data = ticket_show_data(ctx, view.for_show, who);
+    auto data = ticket_show_data(ctx, view.for_show, viewer);
     data.update({{"ticket_number", view.details.number},
         {"ticket_type_title", view.details.ticket_type_title}, {"is_used", view.details.is_used()},
         {"gives", view.for_show.is_live
@@ -86,7 +87,7 @@ async::task<http::response> public_ticket_page(const context& ctx, http::request
                       : ""},
         {"watch_path", view.details.may_watch ? view.for_show.live_path() : ""},
         {"is_over", is_over && !view.for_show.is_cancelled()},
-        {"is_own", view.details.holder_id == who.user_id},
+        {"is_own", view.details.holder_id == viewer.user_id},
         {"as_of", tr.with_full_dates().format_event_time(tr.now())}});
     if (!is_over && !view.for_show.is_cancelled()) {
         data["admits"] = {{"first_code", view.code},
@@ -113,7 +114,7 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& view
     constexpr pdf::colour ink = 0x1a2230, soft = 0x4f5b6e;
     const texts::localizer tr(ctx.pages.translations(), {language, view.for_show.time_zone});
     const auto number =
-        tr.text(say("Ticket {ticket_number}"), {{"ticket_number", std::to_string(view.details.number)}});
+        tr.text(msg("Ticket {ticket_number}"), {{"ticket_number", std::to_string(view.details.number)}});
     pdf::page page(pdf::a4_short, pdf::a4_long, view.for_show.title + " · " + number, language,
         view.for_show.updated_at);
     page.draw_text({left, 48, width, 20}, view.school, {"DejaVu Sans 12px", soft});
@@ -124,7 +125,7 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& view
              {"DejaVu Sans Bold 14px", ink}) +
          6;
     y += page.draw_text({left, y, width, 56},
-             view.details.has_entrance ? view.for_show.venue : tr.text(say("Online")),
+             view.details.has_entrance ? view.for_show.venue : tr.text(msg("Online")),
              {"DejaVu Sans 14px", ink}) +
          14;
     page.draw_text({left, y, width, 40}, view.details.ticket_type_title, {"DejaVu Sans 14px", ink});
@@ -133,33 +134,33 @@ std::string render_ticket_pdf(const context& ctx, const public_ticket_view& view
     page.draw_text({340, 44 + side, side, 20}, number, {"DejaVu Sans Bold 14px", ink, 1, true});
     if (!view.organizer.empty())
         page.draw_text({left, 386, pdf::a4_short - 2 * left, 40},
-            tr.text(say("Organizer: {organizer}"), {{"organizer", view.organizer}}),
+            tr.text(msg("Organizer: {organizer}"), {{"organizer", view.organizer}}),
             {"DejaVu Sans 12px", ink});
     page.draw_line({{left, 352}, {pdf::a4_short - left, 352}}, soft, 0.5);
     page.draw_text({left, 362, pdf::a4_short - 2 * left, 24},
-        tr.text(say("This code admits one person, once. Share it only with the attendee.")),
+        tr.text(msg("This code admits one person, once. Share it only with the attendee.")),
         {"DejaVu Sans 10px", soft});
     return page.finish();
 }
 
 http::response as_ticket_download(
-    http::response file, const public_ticket_view& view, const std::string& ending)
+    http::response file, const public_ticket_view& view, const std::string& extension)
 {
     file.headers.set("Content-Disposition",
-        "attachment; filename=\"ticket-" + std::to_string(view.details.number) + ending + "\"");
+        "attachment; filename=\"ticket-" + std::to_string(view.details.number) + extension + "\"");
     file.headers.set("X-Robots-Tag", "noindex");
     return file;
 }
 
 async::task<http::response> download_ticket_pdf(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto view = co_await load_ticket_by_code(ctx, request, who);
+    auto view = co_await load_ticket_by_code(ctx, request, viewer);
     if (view.error_response)
         co_return std::move(*view.error_response);
     if (view.for_show.is_cancelled())
         co_return http::response::redirect("/T/" + view.code);
-    const auto draw = [&ctx, view, language = who.language] {
+    const auto draw = [&ctx, view, language = viewer.language] {
         return render_ticket_pdf(ctx, view, language);
     };
     auto file = co_await ctx.pdf_threads->run(draw);
@@ -167,12 +168,12 @@ async::task<http::response> download_ticket_pdf(
 }
 
 async::task<http::response> download_ticket_ics(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto view = co_await load_ticket_by_code(ctx, request, who);
+    auto view = co_await load_ticket_by_code(ctx, request, viewer);
     if (view.error_response)
         co_return std::move(*view.error_response);
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const std::vector events{calendar_event_of(ctx, view.for_show, tr)};
     co_return as_ticket_download(site::icalendar_response("", events, tr.now()), view, ".ics");
 }

@@ -30,7 +30,7 @@ delivery_draft draft_delivery(const context& ctx, db::transaction& tx, const std
     if (delivery->needs_claim_link()) {
         out.claimed_ticket_id = delivery->tickets.front().ticket_id;
         out.claim_secret = generate_link_secret();
-        out.notification->set_link(transfer_link_path(out.claim_secret), texts::say("Accept ticket"));
+        out.notification->set_link(transfer_link_path(out.claim_secret), texts::msg("Accept ticket"));
     }
     auto held = delivery->tickets;
     std::erase_if(held, [&](const ticket& ticket) { return !delivery->admits_recipient(ticket); });

@@ -24,7 +24,7 @@ std::vector<site::inner_route> calendar_feed_routes(const context& ctx);
 http::response redirect_to_sign_in_setup(const std::string& next);
 
 // The data of ticket_event_details.part.html. The date is never "today", because the page is kept for days offline.
-nlohmann::json ticket_show_data(const context& ctx, const show& show, const visitor& who);
+nlohmann::json ticket_show_data(const context& ctx, const show& show, const visitor& viewer);
 // The data of ticket_qr.part.html.
 nlohmann::json ticket_qr_data(const context& ctx, const std::string& code);
 

@@ -132,10 +132,10 @@ check_in_report load_check_in_report(db::transaction& tx, const base::uuid& show
     out.tickets = db::get<std::int64_t>(tx.exec(count_expected_tickets, show_id)[0], "tickets");
     out.by_entrance = db::read_all<entrance_counts>(tx.exec(count_by_entrance, show_id));
     out.by_time = db::read_all<check_in_interval>(tx.exec(count_by_quarter_hour, show_id));
-    for (const auto& one : out.by_entrance)
-        out.checked_in += one.checked_in;
-    for (auto& one : db::read_all<invalid_entry>(tx.exec(select_invalid_entries, show_id, with_names)))
-        (one.reason == "duplicate" ? out.duplicates : out.invalid).push_back(std::move(one));
+    for (const auto& counts : out.by_entrance)
+        out.checked_in += counts.checked_in;
+    for (auto& entry : db::read_all<invalid_entry>(tx.exec(select_invalid_entries, show_id, with_names)))
+        (entry.reason == "duplicate" ? out.duplicates : out.invalid).push_back(std::move(entry));
     return out;
 }
 

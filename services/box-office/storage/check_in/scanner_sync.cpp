@@ -59,28 +59,28 @@ constexpr db::statement select_matching_tickets{"scans.select_matching_tickets",
     db::plan_each_call};
 
 void audit_manual_scan(
-    db::transaction& tx, const entrance& entrance, const char* what, const pqxx::row& scanned)
+    db::transaction& tx, const entrance& entrance, const char* action, const pqxx::row& scanned)
 {
     site::actor by;
-    by.who = "scanner: " + entrance.title;
-    audit_ticket(tx, by, what, find_ticket(tx, db::get<base::uuid>(scanned, "ticket_id")).value());
+    by.principal = "scanner: " + entrance.title;
+    audit_ticket(tx, by, action, find_ticket(tx, db::get<base::uuid>(scanned, "ticket_id")).value());
 }
 
-scan_result record_scan(db::transaction& tx, const entrance& entrance, const scan& one)
+scan_result record_scan(db::transaction& tx, const entrance& entrance, const scan& scan)
 {
-    if (one.is_undone) {
-        for (const auto& row : tx.exec(undo_manual_scan, entrance.entrance_id, one.scan_id))
+    if (scan.is_undone) {
+        for (const auto& row : tx.exec(undo_manual_scan, entrance.entrance_id, scan.scan_id))
             audit_manual_scan(tx, entrance, "ticket.undo_check_in", row);
-        return {one.scan_id, "undone"};
+        return {scan.scan_id, "undone"};
     }
-    const auto code = parse_ticket_code(one.code);
-    const auto rows = tx.exec(insert_scan, entrance.entrance_id, one.scan_id,
-        one.number ? *one.number : std::int64_t{code->ticket},
-        one.number ? std::nullopt : std::optional<int>(code->issue), one.is_admitted, one.scanned_at,
+    const auto code = parse_ticket_code(scan.code);
+    const auto rows = tx.exec(insert_scan, entrance.entrance_id, scan.scan_id,
+        scan.number ? *scan.number : std::int64_t{code->ticket},
+        scan.number ? std::nullopt : std::optional<int>(code->issue), scan.is_admitted, scan.scanned_at,
         entrance.shows_attendee_names);
     if (rows.empty())
-        return {one.scan_id, "unknown"};
-    if (one.number && db::get<bool>(rows[0], "is_new_entry"))
+        return {scan.scan_id, "unknown"};
+    if (scan.number && db::get<bool>(rows[0], "is_new_entry"))
         audit_manual_scan(tx, entrance, "ticket.check_in", rows[0]);
     return db::read<scan_result>(rows[0]);
 }
@@ -115,11 +115,11 @@ std::vector<scan_result> record_scans(
     const auto ticket_types = list_ticket_types(tx, entrance.show_id);
     std::vector<scan_result> out;
     std::vector<std::int64_t> numbers;
-    for (const auto& one : scans) {
-        out.push_back({one.scan_id,
-            one.number ? "" : code_rejection_reason(one.code, keys, show_number, ticket_types)});
+    for (const auto& scan : scans) {
+        out.push_back({scan.scan_id,
+            scan.number ? "" : code_rejection_reason(scan.code, keys, show_number, ticket_types)});
         if (out.back().verdict.empty())
-            numbers.push_back(one.number ? *one.number : parse_ticket_code(one.code).value().ticket);
+            numbers.push_back(scan.number ? *scan.number : parse_ticket_code(scan.code).value().ticket);
     }
     tx.exec(lock_scanned_tickets, entrance.show_id, numbers);
     for (std::size_t i = 0; i < scans.size(); ++i)

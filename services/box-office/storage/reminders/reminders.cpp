@@ -78,11 +78,11 @@ void send_reminder(db::transaction& tx, const base::keyring& keys, const show& s
 {
     auto notification = reminder_notification(show, step, who, base::now());
     if (notification.urgent) {
-        auto held = list_user_tickets(tx, who.user_id);
-        std::erase_if(held, [&](const ticket& ticket) {
+        auto user_tickets = list_user_tickets(tx, who.user_id);
+        std::erase_if(user_tickets, [&](const ticket& ticket) {
             return ticket.show_id != show.show_id || ticket.holder_id != who.user_id;
         });
-        notification.qr_codes = ticket_qr_codes(tx, keys, held);
+        notification.qr_codes = ticket_qr_codes(tx, keys, user_tickets);
     }
     outbox::add(tx, "box-office", notification);
 }
@@ -108,9 +108,9 @@ async::task<void> send_reminders(db::pool& db, const base::keyring& keys)
         return db::read_all<pending_reminder>(tx.exec(select_pending_reminders));
     });
     for (const auto& open : all) {
-        auto some = [&](db::transaction& tx) { return send_reminder_batch(tx, keys, open); };
-        for (bool more = true; more;)
-            more = co_await db.transact(some);
+        auto send_batch = [&](db::transaction& tx) { return send_reminder_batch(tx, keys, open); };
+        for (bool has_more = true; has_more;)
+            has_more = co_await db.transact(send_batch);
     }
 }
 

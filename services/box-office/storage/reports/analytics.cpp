@@ -61,7 +61,7 @@ show_analytics load_show_analytics(db::transaction& tx, const show& show)
     }
     const auto counts = tx.exec(count_show_tickets, show.show_id);
     out.season_pass_tickets = show.is_for_course() ? 0 : db::get<int>(counts[0], "season_pass_tickets");
-    out.came = db::get<int>(counts[0], "checked_in");
+    out.checked_in = db::get<int>(counts[0], "checked_in");
     if (out.free && show.capacity) // the ticket types and the pass share the show's seats
         out.free = std::clamp(*show.capacity - taken - out.season_pass_tickets, 0, *out.free);
     for (const auto& row : tx.exec(select_revenue, show.show_id, show.time_zone)) {

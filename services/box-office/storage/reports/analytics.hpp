@@ -44,7 +44,7 @@ struct show_analytics
     std::optional<int> free{};
     int waiting = 0;
     int season_pass_tickets = 0;   // valid tickets that came with a season pass
-    int came = 0;                  // tickets that an entrance has admitted
+    int checked_in = 0;            // tickets that an entrance has admitted
     int orders_without_ticket = 0; // orders that are paid and lack a ticket
     std::vector<ticket_type_sales> ticket_types{};
     std::vector<revenue_row> totals{};

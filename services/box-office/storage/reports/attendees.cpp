@@ -79,8 +79,8 @@ template <class Row>
 std::vector<Row> read_with_display_emails(const pqxx::result& rows)
 {
     auto out = db::read_all<Row>(rows);
-    for (auto& one : out)
-        one.email = site::display_email(one.email);
+    for (auto& attendee : out)
+        attendee.email = site::display_email(attendee.email);
     return out;
 }
 
@@ -92,13 +92,13 @@ std::vector<participant> list_participants(
     return db::read_all<participant>(tx.exec(select_participants, show_id, with_purchases));
 }
 
-std::vector<attendee_row> list_attendees(
-    db::transaction& tx, const site::visitor& who, const base::uuid& show_id, const attendee_filter& filter)
+std::vector<attendee_row> list_attendees(db::transaction& tx, const site::visitor& viewer,
+    const base::uuid& show_id, const attendee_filter& filter)
 {
     const auto search = [&](const char* tolerance) {
         return read_with_display_emails<attendee_row>(tx.exec(select_attendees, show_id, filter.text,
             filter.only_absent, filter.after, filter.limit, filter.offset, filter.people, tolerance,
-            base::uuid(), site::rights_of(who, site::right::students).viewable_courses(), who.name()));
+            base::uuid(), site::rights_of(viewer, site::right::students).viewable_courses(), viewer.name()));
     };
     auto out = search("part");
     return out.empty() && !filter.text.empty() && filter.after == 0 && filter.offset == 0 ? search("typo")

@@ -63,8 +63,8 @@ struct attendee_filter
     std::optional<std::vector<base::uuid>> people{};
 };
 // Tickets come first, by number. If the text matches nobody, a typo is tolerated.
-std::vector<attendee_row> list_attendees(
-    db::transaction& tx, const site::visitor& who, const base::uuid& show_id, const attendee_filter& filter);
+std::vector<attendee_row> list_attendees(db::transaction& tx, const site::visitor& viewer,
+    const base::uuid& show_id, const attendee_filter& filter);
 
 // Counts of valid tickets.
 struct attendance

@@ -93,9 +93,9 @@ std::vector<season_pass> list_season_passes(
 }
 
 season_pass save_season_pass(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, season_pass desired)
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, season_pass desired)
 {
-    const auto rights = site::rights_of(who);
+    const auto rights = site::rights_of(viewer);
     site::require_can_edit(rights, desired.course_id, "course_id");
     const auto course = site::course_titles(tx, std::vector{desired.course_id});
     if (course.empty())
@@ -114,9 +114,9 @@ season_pass save_season_pass(
         validate_season_update(*before, desired);
     if (before && season_audit_json(*before) == season_audit_json(desired))
         return *before;
-    if (!site::rights_of(who, site::right::free_access).can_edit(desired.course_id))
+    if (!site::rights_of(viewer, site::right::free_access).can_edit(desired.course_id))
         reject_giveaway_season_price(before, desired);
-    const auto description = describe_season_pass(desired, course.front().title, who.language);
+    const auto description = describe_season_pass(desired, course.front().title, viewer.language);
     tx.exec(upsert_season, desired.season_id, desired.course_id, desired.title, desired.term, desired.covers,
         desired.currency, desired.amount, desired.is_enabled, description);
     events::listings_changed e;

@@ -26,9 +26,9 @@ std::vector<season_pass> list_season_passes(
 
 // Creates or updates the season pass, by its id; idempotent. Its course, term and `covers` never change, because
 // holders have paid for them. A crash before COMMIT changes nothing; after it, the outbox wakes billing. Throws
-// request_error naming the wrong member; not_found or forbidden for a course that `who` may not change.
+// request_error naming the wrong member; not_found or forbidden for a course that `viewer` may not change.
 season_pass save_season_pass(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, season_pass desired);
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, season_pass desired);
 
 struct season_offer
 {

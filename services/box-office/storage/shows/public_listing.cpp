@@ -76,14 +76,14 @@ std::map<base::uuid, base::time_point> list_recording_ends(db::transaction& tx, 
 }
 
 std::optional<show> find_visible_show(
-    db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id)
 {
     auto found = find_show(tx, show_id);
     if (!found)
         return std::nullopt;
-    const auto needed = found->is_draft() ? site::right::sales : site::right::member;
-    if (site::rights_of(who, needed).can_view(found->course_id) ||
-        !tx.exec(select_is_visible, show_id, who.user_id).empty())
+    const auto required_right = found->is_draft() ? site::right::sales : site::right::member;
+    if (site::rights_of(viewer, required_right).can_view(found->course_id) ||
+        !tx.exec(select_is_visible, show_id, viewer.user_id).empty())
         return found;
     return std::nullopt;
 }

@@ -22,7 +22,7 @@ std::map<base::uuid, base::time_point> list_recording_ends(db::transaction& tx, 
 
 // nullopt: there is no such show, or it is hidden from the visitor.
 std::optional<show> find_visible_show(
-    db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id);
 
 // A ticket type on sale, as billing knows it now.
 struct ticket_offer

@@ -129,20 +129,20 @@ constexpr db::statement select_sold_before_transfer{"tickets.select_sold_before_
 
 } // namespace
 
-void require_own_sales(db::transaction& tx, const site::visitor& who, const show& show)
+void require_own_sales(db::transaction& tx, const site::visitor& viewer, const show& show)
 {
-    if (!site::rights_of(who).changes_all && !tx.exec(select_sold_before_transfer, show.show_id).empty())
+    if (!site::rights_of(viewer).changes_all && !tx.exec(select_sold_before_transfer, show.show_id).empty())
         throw sold_by_former_author_error();
 }
 
-show save_show(db::transaction& tx, const site::visitor& who, const site::actor& by, show_input desired)
+show save_show(db::transaction& tx, const site::visitor& viewer, const site::actor& by, show_input desired)
 {
     auto& details = desired.details;
-    site::require_can_edit(site::rights_of(who), details.course_id, "course_id");
+    site::require_can_edit(site::rights_of(viewer), details.course_id, "course_id");
     tx.exec(lock_shows_of_course, details.course_id);
     const bool is_new = !find_show(tx, details.show_id);
-    const auto before = is_new ? show() : lock_editable_show(tx, who, details.show_id);
-    require_own_sales(tx, who, before);
+    const auto before = is_new ? show() : lock_editable_show(tx, viewer, details.show_id);
+    require_own_sales(tx, viewer, before);
     normalize_show(details, slices::is_enabled("stage"), base::now());
     normalize_ticket_types(desired);
     if (is_new)
@@ -161,7 +161,7 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
         throw show_outdated_error();
     if (!is_new)
         validate_show_update(before, details);
-    if (!before.is_draft() && !site::rights_of(who, site::right::free_access).can_edit(details.course_id))
+    if (!before.is_draft() && !site::rights_of(viewer, site::right::free_access).can_edit(details.course_id))
         reject_giveaway_prices(desired, kinds_before, ticket_types);
     if (details.is_over(base::now()) && (requires_notification(before, details) || before.is_draft()))
         throw show_in_past_error();
@@ -173,7 +173,7 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
         const bool has_channel = !tx.exec(select_included_channel, details.show_id).empty();
         if (const auto field =
                 field_extending_free_admission(before, details, kinds_before, ticket_types, has_channel))
-            site::require_free_access(who, details.course_id, *field);
+            site::require_free_access(viewer, details.course_id, *field);
     }
     if (after.starts_at > before.starts_at)
         tx.exec(delete_scans_before_opening, details.show_id);
@@ -184,7 +184,7 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
     validate_capacity(taken_seats, std::nullopt,
         details.is_online == before.is_online ? before.capacity : std::nullopt, details.capacity, "capacity");
     if (before.is_draft()) {
-        ensure_pass_ticket_type(tx, after, who.language);
+        ensure_pass_ticket_type(tx, after, viewer.language);
         tx.exec(delete_unsold_ticket_types, details.show_id); // billing has never seen these ticket types
     }
     if (!details.poster_id)
@@ -197,9 +197,9 @@ show save_show(db::transaction& tx, const site::visitor& who, const site::actor&
 }
 
 show publish_show(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& show_id)
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, const base::uuid& show_id)
 {
-    const auto before = lock_editable_show(tx, who, show_id);
+    const auto before = lock_editable_show(tx, viewer, show_id);
     if (!before.is_draft())
         return before;
     if (before.is_over(base::now()))
@@ -214,10 +214,10 @@ show publish_show(
 }
 
 show cancel_show(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& show_id)
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, const base::uuid& show_id)
 {
-    const auto before = lock_editable_show(tx, who, show_id);
-    require_own_sales(tx, who, before);
+    const auto before = lock_editable_show(tx, viewer, show_id);
+    require_own_sales(tx, viewer, before);
     if (before.is_cancelled())
         return before;
     if (before.is_draft())
@@ -230,24 +230,24 @@ show cancel_show(
     return store_show(tx, before, cancelled);
 }
 
-bool may_refund(const site::visitor& who, const show& show)
+bool may_refund(const site::visitor& viewer, const show& show)
 {
-    return site::rights_of(who, site::right::sales).can_edit(show.course_id) &&
-           site::rights_of(who, site::right::refunds).can_edit(show.course_id);
+    return site::rights_of(viewer, site::right::sales).can_edit(show.course_id) &&
+           site::rights_of(viewer, site::right::refunds).can_edit(show.course_id);
 }
 
-void refund_show(db::transaction& tx, const site::visitor& who, const site::actor& by, const show& show)
+void refund_show(db::transaction& tx, const site::visitor& viewer, const site::actor& by, const show& show)
 {
-    if (!may_refund(who, show))
+    if (!may_refund(viewer, show))
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "The sales and refunds permissions are required.");
     return_all_tickets(tx, by, show.show_id);
 }
 
 void delete_draft(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& show_id)
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, const base::uuid& show_id)
 {
-    const auto show = lock_editable_show(tx, who, show_id);
+    const auto show = lock_editable_show(tx, viewer, show_id);
     if (!show.is_draft())
         throw published_show_not_deletable_error();
     site::write_audit(tx, "box-office", by, "show.delete", show_audit_target(show),

@@ -27,26 +27,26 @@ std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id)
     return db::read_first<show>(tx.exec(select_show_by_id, show_id));
 }
 
-show redact_for_staff(show show, const site::visitor& who)
+show redact_for_staff(show show, const site::visitor& viewer)
 {
-    if (!site::rights_of(who).can_edit(show.course_id))
+    if (!site::rights_of(viewer).can_edit(show.course_id))
         show.join_url.clear();
     return show;
 }
 
-show load_viewable_show(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+show load_viewable_show(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id)
 {
     auto found = find_show(tx, show_id);
-    if (!found || !site::rights_of(who).can_view(found->course_id))
+    if (!found || !site::rights_of(viewer).can_view(found->course_id))
         throw site::not_found("Event not found.");
-    if (!site::rights_of(who).sees_all && !tx.exec(select_former_show, show_id).empty())
+    if (!site::rights_of(viewer).sees_all && !tx.exec(select_former_show, show_id).empty())
         throw site::not_found("Event not found.");
-    return redact_for_staff(std::move(*found), who);
+    return redact_for_staff(std::move(*found), viewer);
 }
 
-show lock_editable_show(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+show lock_editable_show(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id)
 {
-    site::require_can_edit(who, load_viewable_show(tx, who, show_id).course_id);
+    site::require_can_edit(viewer, load_viewable_show(tx, viewer, show_id).course_id);
     auto locked = db::read_first<show>(tx.exec(lock_show_by_id, show_id));
     if (!locked)
         throw site::not_found("Event not found.");

@@ -25,14 +25,14 @@ BOOST_DESCRIBE_STRUCT(ticket_type, (),
 // In any state, without a permission check.
 std::optional<show> find_show(db::transaction& tx, const base::uuid& show_id);
 // The join link is as good as a ticket, so staff who may only read the show, such as support, do not get it.
-show redact_for_staff(show show, const site::visitor& who);
+show redact_for_staff(show show, const site::visitor& viewer);
 
 // The show for a staff page, checked against the permission that the route needs. Throws request_error (not_found) if
-// there is no such show or `who` may not see its course.
-show load_viewable_show(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
-// The same for a change; also throws request_error (forbidden) if `who` may only view it. Locks the show against other
+// there is no such show or `viewer` may not see its course.
+show load_viewable_show(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id);
+// The same for a change; also throws request_error (forbidden) if `viewer` may only view it. Locks the show against other
 // changes, but not against new tickets and entrances.
-show lock_editable_show(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+show lock_editable_show(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id);
 
 // By number, including the ticket types that are no longer sold, and without the hidden pass.
 std::vector<ticket_type> list_ticket_types(db::transaction& tx, const base::uuid& show_id);

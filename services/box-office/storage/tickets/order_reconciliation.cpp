@@ -37,26 +37,26 @@ void reconcile_order(db::transaction& tx, const base::keyring& keys, const base:
     bool is_refund_due = false;
     for (const auto& row : tx.exec(call_reconcile_order, order_id)) {
         auto ticket = find_ticket(tx, db::get<base::uuid>(row, "changed")).value();
-        const auto what = db::get<std::string>(row, "what");
-        if (what == "returned" && ticket.is_cancelled)
+        const auto change = db::get<std::string>(row, "what");
+        if (change == "returned" && ticket.is_cancelled)
         { // attendees know of the cancellation, and billing notifies them of the refund
             if (!std::exchange(is_refund_due, true))
                 publish_goods_returned(tx, ticket.course_id);
         }
         else if (ticket.holder_id)
-            changes[{*ticket.holder_id, ticket.show_id, what}].push_back(std::move(ticket));
+            changes[{*ticket.holder_id, ticket.show_id, change}].push_back(std::move(ticket));
     }
     for (const auto& [key, changed] : changes) {
-        const auto& [holder_id, show_id, what] = key;
-        if (what == "returned") {
+        const auto& [holder_id, show_id, change] = key;
+        if (change == "returned") {
             notify_tickets_returned(tx, changed);
             continue;
         }
         ensure_signing_key(tx, keys);
-        const auto occasion = what == "made" ? show_id : base::new_uuid();
+        const auto occasion_id = change == "made" ? show_id : base::new_uuid();
         queue_delivery(tx,
-            "tickets/" + base::to_string(order_id) + "/" + what + "/" + base::to_string(occasion), what,
-            changed);
+            "tickets/" + base::to_string(order_id) + "/" + change + "/" + base::to_string(occasion_id),
+            change, changed);
     }
 }
 

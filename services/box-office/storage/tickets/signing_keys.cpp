@@ -56,16 +56,16 @@ void ensure_signing_key(db::transaction& tx, const base::keyring& keys)
 }
 
 int rotate_signing_key(
-    db::transaction& tx, const base::keyring& keys, const site::actor& by, bool are_others_stolen)
+    db::transaction& tx, const base::keyring& keys, const site::actor& by, bool are_old_keys_compromised)
 {
     const int number = db::get<int>(tx.exec(select_last_key)[0], "number") + 1;
     if (number > max_key_number)
         throw signing_key_limit_error();
     add_signing_key(tx, keys, number);
-    if (are_others_stolen)
+    if (are_old_keys_compromised)
         tx.exec(update_compromised_keys, number);
     site::write_audit(tx, "box-office", by, "ticket.rotate_key", "ticket-key/" + std::to_string(number),
-        nullptr, {{"is_compromised", are_others_stolen}});
+        nullptr, {{"is_compromised", are_old_keys_compromised}});
     return number;
 }
 

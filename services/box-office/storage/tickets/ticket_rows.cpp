@@ -6,9 +6,9 @@
 
 namespace coursegate::box_office {
 
-void audit_ticket(db::transaction& tx, const site::actor& by, std::string_view what, const ticket& ticket)
+void audit_ticket(db::transaction& tx, const site::actor& by, std::string_view action, const ticket& ticket)
 {
-    site::write_audit(tx, "box-office", by, what,
+    site::write_audit(tx, "box-office", by, action,
         "course/" + std::to_string(ticket.course_id) + "/ticket/" + std::to_string(ticket.number), nullptr,
         nullptr);
 }

@@ -67,10 +67,10 @@ std::vector<public_key> list_public_keys(db::transaction& tx); // all that scann
 // Creates key 1 if there is no key. The daemon's start and the first ticket call it.
 void ensure_signing_key(db::transaction& tx, const base::keyring& keys);
 
-// Creates the key that signs new tickets, and returns its number. `are_others_stolen`: scanners reject all older keys,
+// Creates the key that signs new tickets, and returns its number. `are_old_keys_compromised`: scanners reject all older keys,
 // and every ticket gets a new code. Throws request_error after 255 keys.
 int rotate_signing_key(
-    db::transaction& tx, const base::keyring& keys, const site::actor& by, bool are_others_stolen);
+    db::transaction& tx, const base::keyring& keys, const site::actor& by, bool are_old_keys_compromised);
 
 // ---- A cancelled show ----
 

@@ -70,15 +70,15 @@ wallet load_wallet(db::transaction& tx, const base::keyring& keys, const base::u
 {
     wallet out;
     for (auto& ticket : list_user_tickets(tx, user_id)) {
-        auto of =
+        auto show_entry =
             std::ranges::find(out.shows, ticket.show_id, [](const own_show& s) { return s.details.show_id; });
-        if (of == out.shows.end())
-            of = out.shows.insert(
-                of, {find_show(tx, ticket.show_id).value(), load_channel_titles(tx, ticket.show_id)});
+        if (show_entry == out.shows.end())
+            show_entry = out.shows.insert(
+                show_entry, {find_show(tx, ticket.show_id).value(), load_channel_titles(tx, ticket.show_id)});
         const auto status = ticket_status_for_user(ticket, user_id);
         auto code =
             status == own_ticket_status::valid ? current_ticket_code(tx, keys, ticket) : std::string();
-        of->tickets.push_back({std::move(ticket), status, std::move(code)});
+        show_entry->tickets.push_back({std::move(ticket), status, std::move(code)});
     }
     out.awaited = db::column<std::string>(tx.exec(select_awaited_tickets, user_id), "title");
     out.has_calendar_link = !tx.exec(select_calendar_link, user_id).empty();

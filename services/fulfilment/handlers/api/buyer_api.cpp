@@ -15,7 +15,7 @@ namespace {
 
 nlohmann::json quota_json(const quota& quota)
 {
-    return {{"submissions_per_day", quota.a_day}, {"left", quota.left},
+    return {{"submissions_per_day", quota.units_per_day}, {"left", quota.left},
         {"next_submission_at", json_of(quota.next_submission_at)}, {"until", json_of(quota.until)}};
 }
 
@@ -52,54 +52,55 @@ std::map<std::string, std::string> parse_custom_fields(site::body_reader fields,
     return out;
 }
 
-async::task<http::response> own_packages_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> own_packages_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const auto found =
-        co_await ctx.db.snapshot([&](db::transaction& tx) { return list_owned_packages(tx, buyer_of(who)); });
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return list_owned_packages(tx, buyer_of(viewer)); });
     auto rows = nlohmann::json::array();
     for (const auto& owned : found) {
-        auto row = quota_json(owned.left);
-        row["package_id"] = base::to_string(owned.what.package_id);
-        row["title"] = owned.what.title;
+        auto row = quota_json(owned.quota);
+        row["package_id"] = base::to_string(owned.package.package_id);
+        row["title"] = owned.package.title;
         rows.push_back(std::move(row));
     }
     co_return http::response::json(200, {{"packages", rows}});
 }
 
 async::task<http::response> create_submission_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto params = parse_submission_body(body);
     const auto fields = body.optional_object("fields");
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         auto input = params;
         if (const auto p = find_package(tx, params.package_id); p && fields)
             input.content.fields = parse_custom_fields(*fields, *p);
-        const auto used = create_submission(tx, by, buyer_of(who), input, ctx.limits);
-        auto response = quota_json(used.left);
-        if (!used.created) {
+        const auto result = create_submission(tx, by, buyer_of(viewer), input, ctx.limits);
+        auto response = quota_json(result.quota);
+        if (!result.created) {
             response["error"] = slug::no_submissions_left;
             response["message"] = "No units are available right now.";
             return site::json_response(409, response);
         }
-        response["task"] = buyer_task_json(*used.created);
+        response["task"] = buyer_task_json(*result.created);
         return site::json_response(201, response);
     });
 }
 
 async::task<http::response> list_submissions_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto before = query.number("cursor");
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     const auto found = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return list_buyer_tasks(tx, who.user_id, limit + 1, {}, before); });
+        [&](db::transaction& tx) { return list_buyer_tasks(tx, viewer.user_id, limit + 1, {}, before); });
     const auto cursor = [](const task& task) { return std::to_string(task.number); };
     co_return http::response::json(200, site::list_response("tasks", found, limit, buyer_task_json, cursor));
 }

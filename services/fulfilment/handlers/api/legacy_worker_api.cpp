@@ -42,22 +42,22 @@ ordered_json legacy_task_json(db::transaction& tx, const task& task)
 }
 
 // Leases in one transaction. If the response is lost, the next call lists the same tasks.
-legacy_result lease_pending_tasks_route(const context& ctx, http::request& request, const visitor& who)
+legacy_result lease_pending_tasks_route(const context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto asked = site::query_reader(request).number("limit").value_or(10);
-    const auto limit = static_cast<int>(std::min<std::int64_t>(asked, max_pending));
-    lease_filter what;
-    what.courses = reviewable_courses(who);
-    task_filter had;
-    had.state = task_state::leased;
-    had.worker_id = worker_of(who).worker_id;
+    const auto requested_limit = site::query_reader(request).number("limit").value_or(10);
+    const auto limit = static_cast<int>(std::min<std::int64_t>(requested_limit, max_pending));
+    lease_filter filter;
+    filter.courses = reviewable_courses(viewer);
+    task_filter own_leases;
+    own_leases.state = task_state::leased;
+    own_leases.worker_id = worker_of(viewer).worker_id;
     const auto response = co_await ctx.db.transact([&](db::transaction& tx) {
-        auto listed = list_tasks(tx, site::rights_of(who), had, max_pending);
+        auto listed = list_tasks(tx, site::rights_of(viewer), own_leases, max_pending);
         std::erase_if(listed, [](const task& task) { return task.is_started; });
         std::ranges::reverse(listed);
         listed.resize(std::min<std::size_t>(listed.size(), static_cast<std::size_t>(limit)));
         for (auto& t :
-            lease_tasks(tx, what, {worker_of(who), limit - static_cast<int>(listed.size()), false}))
+            lease_tasks(tx, filter, {worker_of(viewer), limit - static_cast<int>(listed.size()), false}))
             listed.push_back(std::move(t));
         ordered_json out{{"success", true}, {"tasks_sent", ordered_json::array()}};
         for (const auto& t : listed)
@@ -136,26 +136,26 @@ std::optional<report_kind> report_kind_of(legacy_status status)
 }
 
 // One transaction. If the response is lost, the same status again changes nothing.
-legacy_result update_task_status_route(const context& ctx, http::request& request, const visitor& who)
+legacy_result update_task_status_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto sent = parse_legacy_report(request);
-    const auto word = report_kind_of(sent.status);
-    const auto may = site::rights_of(who);
-    auto report = make_lease_report(who, request, id);
+    const auto kind = report_kind_of(sent.status);
+    const auto rights = site::rights_of(viewer);
+    auto report = make_lease_report(viewer, request, id);
     report.message =
-        word == report_kind::done ? sent.message : truncate_text(sent.message, max_reason_length);
+        kind == report_kind::done ? sent.message : truncate_text(sent.message, max_reason_length);
     const auto result = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto before = load_visible_task(tx, may, id);
+        const auto stored_task = load_visible_task(tx, rights, id);
         report_result out{report_outcome::accepted};
-        if (word) {
-            report.kind = *word;
-            report.token = before.worker_id == report.worker_id ? before.token : 0;
+        if (kind) {
+            report.kind = *kind;
+            report.token = stored_task.worker_id == report.worker_id ? stored_task.token : 0;
             out = apply_worker_report(tx, report);
         }
-        else if (before.state != task_state::cancelled)
+        else if (stored_task.state != task_state::cancelled)
             cancel_task(
-                tx, report.by, may, id, report.message.empty() ? "cancelled by a worker" : report.message);
+                tx, report.by, rights, id, report.message.empty() ? "cancelled by a worker" : report.message);
         if (out.outcome == report_outcome::accepted && !sent.external_id.empty())
             save_external_id(tx, id, sent.external_id);
         return out;
@@ -166,11 +166,11 @@ legacy_result update_task_status_route(const context& ctx, http::request& reques
     co_return legacy_response(out);
 }
 
-legacy_result legacy_statistics_route(const context& ctx, http::request&, const visitor& who)
+legacy_result legacy_statistics_route(const context& ctx, http::request&, const visitor& viewer)
 {
-    const auto sales = site::rights_of(who, site::right::sales);
+    const auto sales = site::rights_of(viewer, site::right::sales);
     const auto numbers = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        auto out = site::json_of(legacy_statistics_of(tx, site::rights_of(who), sales));
+        auto out = site::json_of(legacy_statistics_of(tx, site::rights_of(viewer), sales));
         out["recent_orders"] = nlohmann::json::array();
         for (const auto& order : recent_orders(tx, sales))
             out["recent_orders"].push_back(site::json_of(order));

@@ -51,52 +51,52 @@ nlohmann::json json_of(const worker_stats& stats)
 
 package parse_package_body(site::body_reader& body)
 {
-    constexpr int many = 1'000'000'000; // validate_input() has the narrower limits
+    constexpr int max_number = 1'000'000'000; // validate_input() has the narrower limits
     package out;
     out.course_id = body.integer("course_id");
     out.title = body.text("title");
     out.description = body.optional_text("description").value_or("");
     out.category = body.optional_text("category").value_or("");
     out.submissions_per_day =
-        body.optional_integer("submissions_per_day", 0, many).value_or(out.submissions_per_day);
+        body.optional_integer("submissions_per_day", 0, max_number).value_or(out.submissions_per_day);
     out.features = body.optional_texts("features").value_or(std::vector<std::string>());
     out.size_limits = body.optional_texts("size_limits").value_or(std::vector<std::string>());
-    for (const auto& word : body.optional_texts("link_types").value_or(std::vector<std::string>()))
-        out.link_types.push_back(validate_link_type(word, "link_types"));
+    for (const auto& type_name : body.optional_texts("link_types").value_or(std::vector<std::string>()))
+        out.link_types.push_back(validate_link_type(type_name, "link_types"));
     out.accepts_file = body.optional_flag("accepts_file").value_or(false);
     for (const auto& name : body.optional_texts("required_fields").value_or(std::vector<std::string>()))
         out.fields.push_back({name, true});
     for (const auto& name : body.optional_texts("optional_fields").value_or(std::vector<std::string>()))
         out.fields.push_back({name, false});
-    out.lease =
-        std::chrono::seconds(body.optional_integer("lease_seconds", 0, many).value_or(out.lease.count()));
-    out.max_attempts = body.optional_integer("max_attempts", 0, many).value_or(out.max_attempts);
+    out.lease = std::chrono::seconds(
+        body.optional_integer("lease_seconds", 0, max_number).value_or(out.lease.count()));
+    out.max_attempts = body.optional_integer("max_attempts", 0, max_number).value_or(out.max_attempts);
     out.retry_delay = std::chrono::seconds(
-        body.optional_integer("retry_seconds", 0, many).value_or(out.retry_delay.count()));
+        body.optional_integer("retry_seconds", 0, max_number).value_or(out.retry_delay.count()));
     if (const auto due = body.optional_integer("turnaround_seconds"))
         out.due = std::chrono::seconds(*due);
     return out;
 }
 
-std::optional<std::vector<std::int64_t>> reviewable_courses(const site::visitor& who)
+std::optional<std::vector<std::int64_t>> reviewable_courses(const site::visitor& viewer)
 {
-    const auto may = site::rights_of(who);
-    if (!may.can_edit_any())
+    const auto rights = site::rights_of(viewer);
+    if (!rights.can_edit_any())
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "Only course authors and their API clients can access tasks.");
-    if (may.changes_all)
+    if (rights.changes_all)
         return std::nullopt;
-    return std::vector<std::int64_t>(may.own.begin(), may.own.end());
+    return std::vector<std::int64_t>(rights.own_courses.begin(), rights.own_courses.end());
 }
 
 lease_report make_lease_report(
-    const site::visitor& who, const http::request& request, const base::uuid& task_id)
+    const site::visitor& viewer, const http::request& request, const base::uuid& task_id)
 {
     lease_report out;
     out.task_id = task_id;
-    out.worker_id = worker_of(who).worker_id;
-    out.courses = reviewable_courses(who);
-    out.by = who.as_actor(request);
+    out.worker_id = worker_of(viewer).worker_id;
+    out.courses = reviewable_courses(viewer);
+    out.by = viewer.as_actor(request);
     return out;
 }
 

@@ -24,12 +24,12 @@ package parse_package_body(site::body_reader& body);
 
 // The courses whose tasks the visitor may do; nothing: all courses. Throws `request_error` (forbidden) if the visitor
 // may do no tasks.
-std::optional<std::vector<std::int64_t>> reviewable_courses(const site::visitor& who);
+std::optional<std::vector<std::int64_t>> reviewable_courses(const site::visitor& viewer);
 
 // Starts the visitor's report on a task; the caller sets `token`, `kind` and `message`. Throws like
 // reviewable_courses().
 lease_report make_lease_report(
-    const site::visitor& who, const http::request& request, const base::uuid& task_id);
+    const site::visitor& viewer, const http::request& request, const base::uuid& task_id);
 
 // Throws `request_error` where the report was not accepted, as openapi.yaml says.
 void require_report_accepted(const report_result& result);

@@ -22,7 +22,7 @@
 namespace coursegate::fulfilment {
 namespace {
 
-using texts::say;
+using texts::msg;
 using async_response = async::task<http::response>;
 
 constexpr int submissions_per_page = 20;
@@ -39,30 +39,30 @@ std::pair<std::string, std::string> submission_status_message(
 {
     switch (task.state) {
     case task_state::waiting:
-        return {tr.text(say("Sent")),
-            task.due_at ? tr.text(say("The review is due by {when}. We will notify you when it is ready."),
+        return {tr.text(msg("Sent")),
+            task.due_at ? tr.text(msg("The review is due by {when}. We will notify you when it is ready."),
                               {{"when", tr.format_event_time(*task.due_at)}})
-                        : tr.text(say("We will notify you when the review is ready."))};
+                        : tr.text(msg("We will notify you when the review is ready."))};
     case task_state::leased:
-        return {tr.text(say("In review")), tr.text(say("We will notify you when the review is ready."))};
+        return {tr.text(msg("In review")), tr.text(msg("We will notify you when the review is ready."))};
     case task_state::done:
-        return {tr.text(say("Done")), {}};
+        return {tr.text(msg("Done")), {}};
     case task_state::failed:
-        return {tr.text(say("Review delayed")), tr.text(say("The course author will look into it."))};
+        return {tr.text(msg("Review delayed")), tr.text(msg("The course author will look into it."))};
     case task_state::cancelled:
-        return {tr.text(say("Cancelled")),
-            tr.text(say("This submission does not count toward your daily limit."))};
+        return {tr.text(msg("Cancelled")),
+            tr.text(msg("This submission does not count toward your daily limit."))};
     }
     return {};
 }
 
-async_response render_submission(const context& ctx, const visitor& who, base::uuid task_id)
+async_response render_submission(const context& ctx, const visitor& viewer, base::uuid task_id)
 {
     const auto task = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return find_own_task(tx, who.user_id, task_id); });
+        [&](db::transaction& tx) { return find_own_task(tx, viewer.user_id, task_id); });
     if (!task)
         throw site::not_found("Request not found.");
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto [heading, sentence] = submission_status_message(tr, *task);
     const auto path = path_of_own_task(task->task_id);
     const nlohmann::json data{{"from", path}, {"title", task->title},
@@ -78,7 +78,7 @@ async_response render_submission(const context& ctx, const visitor& who, base::u
         {"earlier_path", task->reply_to ? path_of_own_task(*task->reply_to) : std::string()},
         {"lesson_path", task->lesson_id ? path_of_lesson(task->course_id, *task->lesson_id) : std::string()},
         {"cancel_path", path_of_packages() + "/" + base::to_string(task->task_id) + "/cancel"}};
-    co_return to_response(ctx.pages.render_content("submission", data, reader_of(who)));
+    co_return to_response(ctx.pages.render_content("submission", data, reader_of(viewer)));
 }
 
 // ---- All packages ----
@@ -87,9 +87,9 @@ struct homework_view
 {
     std::vector<owned_package> all;
     std::vector<task> sent;
-    std::optional<std::size_t> chosen{};  // index into `all`
-    std::vector<course_lesson> lessons{}; // to choose from; empty for a reply
-    std::optional<task> earlier{};        // the task whose feedback the buyer replies to
+    std::optional<std::size_t> selected_index{}; // index into `all`
+    std::vector<course_lesson> lessons{};        // to choose from; empty for a reply
+    std::optional<task> earlier{};               // the task whose feedback the buyer replies to
 };
 
 // The page's query parameters.
@@ -113,66 +113,71 @@ struct homework_query
     }
 };
 
-homework_view load_homework_view(db::transaction& tx, const visitor& who, const homework_query& what)
+homework_view load_homework_view(db::transaction& tx, const visitor& viewer, const homework_query& page_query)
 {
-    const auto whose = buyer_of(who);
+    const auto buyer = buyer_of(viewer);
     homework_view out;
-    out.all = list_owned_packages(tx, whose);
-    const auto is_it = [&](const owned_package& owned) { return owned.what.package_id == what.package_id; };
-    if (what.package_id && std::ranges::none_of(out.all, is_it)) { // a package that has ended
-        auto old = find_owned_package(tx, whose, *what.package_id);
-        if (!old)
+    out.all = list_owned_packages(tx, buyer);
+    const auto is_requested = [&](const owned_package& owned) {
+        return owned.package.package_id == page_query.package_id;
+    };
+    if (page_query.package_id && std::ranges::none_of(out.all, is_requested)) { // a package that has ended
+        auto ended_package = find_owned_package(tx, buyer, *page_query.package_id);
+        if (!ended_package)
             throw package_not_found();
-        out.all.push_back(std::move(*old));
+        out.all.push_back(std::move(*ended_package));
     }
-    if (what.package_id)
-        out.chosen = static_cast<std::size_t>(std::ranges::find_if(out.all, is_it) - out.all.begin());
+    if (page_query.package_id)
+        out.selected_index =
+            static_cast<std::size_t>(std::ranges::find_if(out.all, is_requested) - out.all.begin());
     else if (out.all.size() == 1)
-        out.chosen = 0;
-    if (what.package_id && what.reply_to)
-        out.earlier = load_reviewed_task(tx, who.user_id, *what.package_id, *what.reply_to);
-    else if (out.chosen)
-        out.lessons = lessons_of(tx, out.all.at(*out.chosen).what.course_id);
-    out.sent = list_buyer_tasks(tx, who.user_id, submissions_per_page + 1, what.package_id, what.before);
+        out.selected_index = 0;
+    if (page_query.package_id && page_query.reply_to)
+        out.earlier = load_reviewed_task(tx, viewer.user_id, *page_query.package_id, *page_query.reply_to);
+    else if (out.selected_index)
+        out.lessons = lessons_of(tx, out.all.at(*out.selected_index).package.course_id);
+    out.sent = list_buyer_tasks(
+        tx, viewer.user_id, submissions_per_page + 1, page_query.package_id, page_query.before);
     return out;
 }
 
 nlohmann::json owned_package_json(const site::page_translator& tr, const owned_package& owned)
 {
-    nlohmann::json out{{"package_title", owned.what.title}, {"path", path_of_package(owned.what.package_id)},
-        {"quota", format_quota(tr, owned.left)}, {"until", ""}, {"can_send", owned.left.left > 0}};
-    if (owned.left.until)
-        out["until"] = tr.text(say("until {day}"), {{"day", tr.format_last_day(*owned.left.until)}});
+    nlohmann::json out{{"package_title", owned.package.title},
+        {"path", path_of_package(owned.package.package_id)}, {"quota", format_quota(tr, owned.quota)},
+        {"until", ""}, {"can_send", owned.quota.left > 0}};
+    if (owned.quota.until)
+        out["until"] = tr.text(msg("until {day}"), {{"day", tr.format_last_day(*owned.quota.until)}});
     return out;
 }
 
 nlohmann::json selected_package_json(
-    const site::page_translator& tr, const owned_package& owned, const submission_fields& entered)
+    const site::page_translator& tr, const owned_package& owned, const submission_fields& form_values)
 {
     auto out = owned_package_json(tr, owned);
-    const auto& package = owned.what;
+    const auto& package = owned.package;
     out["about_html"] = site::markdown_to_html(package.description, 3);
     auto details = package.features;
     details.insert(details.end(), package.size_limits.begin(), package.size_limits.end());
     out["details"] = details;
     out["has_details"] = !out["details"].empty();
-    out["is_over"] = owned.left.left == 0 && !owned.left.next_submission_at;
+    out["is_over"] = owned.quota.left == 0 && !owned.quota.next_submission_at;
     out["action"] = path_of_packages() + "/" + base::to_string(package.package_id);
     out["once"] = base::to_string(base::new_uuid());
     out["accepts_file"] = package.accepts_file;
-    out["inputs"] = form_inputs_json(tr, package, entered);
+    out["inputs"] = form_inputs_json(tr, package, form_values);
     return out;
 }
 
 // The form's part about the lesson, or about the feedback that the buyer replies to.
-nlohmann::json lesson_or_reply_form_json(const homework_view& view, const submission_fields& entered)
+nlohmann::json lesson_or_reply_form_json(const homework_view& view, const submission_fields& form_values)
 {
     nlohmann::json out{{"has_lessons", !view.lessons.empty()}, {"lessons", nlohmann::json::array()},
         {"wrong_lesson",
-            entered.form_error.field == "lesson_id" ? entered.form_error.sentence : std::string()}};
+            form_values.form_error.field == "lesson_id" ? form_values.form_error.sentence : std::string()}};
     for (const auto& l : view.lessons)
         out["lessons"].push_back({{"value", l.lesson_id}, {"shown", l.title},
-            {"is_chosen", l.lesson_id == entered.content.lesson_id}});
+            {"is_chosen", l.lesson_id == form_values.content.lesson_id}});
     if (view.earlier)
         out["reply"] = {{"task_id", base::to_string(view.earlier->task_id)},
             {"feedback", site::markdown_to_html(view.earlier->result, 3)}};
@@ -183,15 +188,15 @@ std::string submission_status_label(const site::page_translator& tr, const task&
 {
     switch (task.state) {
     case task_state::waiting:
-        return tr.text(say("awaiting review"));
+        return tr.text(msg("awaiting review"));
     case task_state::leased:
-        return tr.text(say("in review"));
+        return tr.text(msg("in review"));
     case task_state::done:
-        return tr.text(say("done"));
+        return tr.text(msg("done"));
     case task_state::failed:
-        return tr.text(say("review delayed"));
+        return tr.text(msg("review delayed"));
     case task_state::cancelled:
-        return tr.text(say("cancelled, not counted toward the limit"));
+        return tr.text(msg("cancelled, not counted toward the limit"));
     }
     return {};
 }
@@ -208,58 +213,58 @@ nlohmann::json submission_row_json(const site::page_translator& tr, const task& 
 }
 
 async_response render_homework_page(
-    const context& ctx, const visitor& who, homework_query what, submission_fields entered)
+    const context& ctx, const visitor& viewer, homework_query page_query, submission_fields form_values)
 {
-    auto view =
-        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_homework_view(tx, who, what); });
-    const site::page_translator tr(ctx.pages, who);
-    const auto* chosen = view.chosen ? &view.all.at(*view.chosen) : nullptr;
+    auto view = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_homework_view(tx, viewer, page_query); });
+    const site::page_translator tr(ctx.pages, viewer);
+    const auto* selected = view.selected_index ? &view.all.at(*view.selected_index) : nullptr;
     nlohmann::json data{{"none", view.all.empty()},
-        {"is_one_of_many", chosen != nullptr && view.all.size() > 1},
-        {"heading", chosen != nullptr ? chosen->what.title : tr.text(say("Homework"))},
+        {"is_one_of_many", selected != nullptr && view.all.size() > 1},
+        {"heading", selected != nullptr ? selected->package.title : tr.text(msg("Homework"))},
         // A page that shows rejected input does not update itself, so that the input stays until it is sent
         // again.
-        {"from", entered.form_error.empty() ? what.path() : std::string()},
-        {"fault", entered.form_error.field.empty() ? entered.form_error.sentence : std::string()}};
-    if (entered.form_error.empty()) {
-        entered.content.lesson_id = what.lesson_id;
+        {"from", form_values.form_error.empty() ? page_query.path() : std::string()},
+        {"fault", form_values.form_error.field.empty() ? form_values.form_error.sentence : std::string()}};
+    if (form_values.form_error.empty()) {
+        form_values.content.lesson_id = page_query.lesson_id;
         if (view.earlier) {
-            entered.content.reply_to = view.earlier->task_id;
-            entered.content.fields = view.earlier->fields;
+            form_values.content.reply_to = view.earlier->task_id;
+            form_values.content.fields = view.earlier->fields;
         }
     }
-    data.update(lesson_or_reply_form_json(view, entered));
-    if (chosen != nullptr)
-        data["chosen"].push_back(selected_package_json(tr, *chosen, entered));
+    data.update(lesson_or_reply_form_json(view, form_values));
+    if (selected != nullptr)
+        data["chosen"].push_back(selected_package_json(tr, *selected, form_values));
     else
         for (const auto& h : view.all)
             data["packages"].push_back(owned_package_json(tr, h));
 
     if (site::drop_extra_row(view.sent, submissions_per_page)) {
-        what.before = view.sent.back().number;
-        data["earlier"] = what.path();
+        page_query.before = view.sent.back().number;
+        data["earlier"] = page_query.path();
     }
     data["has_packages"] = !data["packages"].empty();
     data["any_sent"] = !view.sent.empty();
     for (const auto& t : view.sent)
-        data["units"].push_back(submission_row_json(tr, t, !what.package_id && view.all.size() > 1));
-    co_return to_response(
-        ctx.pages.render_content("homework", data, reader_of(who)), entered.form_error.empty() ? 200 : 422);
+        data["units"].push_back(submission_row_json(tr, t, !page_query.package_id && view.all.size() > 1));
+    co_return to_response(ctx.pages.render_content("homework", data, reader_of(viewer)),
+        form_values.form_error.empty() ? 200 : 422);
 }
 
-async_response homework_page(const context& ctx, http::request& request, const visitor& who)
+async_response homework_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto task_id = query.text("task");
-    homework_query what;
-    what.package_id = query.text("package", site::validate_uuid);
-    what.before = query.number("before");
-    what.lesson_id = query.number("lesson");
-    what.reply_to = query.text("reply_to", site::validate_uuid);
+    homework_query page_query;
+    page_query.package_id = query.text("package", site::validate_uuid);
+    page_query.before = query.number("before");
+    page_query.lesson_id = query.number("lesson");
+    page_query.reply_to = query.text("reply_to", site::validate_uuid);
     query.reject_unread_fields();
     if (task_id)
-        return render_submission(ctx, who, site::validate_uuid(*task_id, "task"));
-    return render_homework_page(ctx, who, what, submission_fields{});
+        return render_submission(ctx, viewer, site::validate_uuid(*task_id, "task"));
+    return render_homework_page(ctx, viewer, page_query, submission_fields{});
 }
 
 // ---- Submitting ----
@@ -298,11 +303,11 @@ submission_input read_submission_form(const http::request& request, const packag
 }
 
 // Only a buyer's file is read (site/upload_check.hpp).
-async_response check_may_upload(const context& ctx, http::request& request, const visitor& who)
+async_response check_may_upload(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto package_id = site::path_uuid(request, "package");
     auto body = [&](db::transaction& tx) {
-        return find_owned_package(tx, buyer_of(who), package_id).has_value();
+        return find_owned_package(tx, buyer_of(viewer), package_id).has_value();
     };
     if (const bool is_bought = co_await ctx.db.snapshot(body); !is_bought)
         throw package_not_found();
@@ -311,7 +316,7 @@ async_response check_may_upload(const context& ctx, http::request& request, cons
 
 // The form's nonce is the task's id. A crash before COMMIT leaves nothing; after COMMIT, a resent form finds
 // its task.
-async_response handle_submit_homework(const context& ctx, http::request& request, const visitor& who)
+async_response handle_submit_homework(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto package_id = site::path_uuid(request, "package");
     // The form is parsed on the database's thread: a file of 5 MB would hold up the loop.
@@ -321,36 +326,36 @@ async_response handle_submit_homework(const context& ctx, http::request& request
             throw package_not_found();
         return read_submission_form(request, *package);
     });
-    const auto by = who.as_actor(request);
-    submission_result used;
+    const auto by = viewer.as_actor(request);
+    submission_result result;
     auto work = [&]() -> async::task<void> {
-        used = co_await ctx.db.transact([&](db::transaction& tx) {
-            return create_submission(tx, by, buyer_of(who), params, ctx.limits);
+        result = co_await ctx.db.transact([&](db::transaction& tx) {
+            return create_submission(tx, by, buyer_of(viewer), params, ctx.limits);
         });
     };
-    submission_fields entered;
-    entered.form_error = co_await site::catch_form_error(ctx.pages, who, work());
-    if (used.created)
-        co_return http::response::redirect(path_of_own_task(used.created->task_id));
-    if (entered.form_error.empty())
-        entered.form_error.sentence =
-            ctx.pages.text(who.language, say("You have no submissions left today."));
-    entered.content = std::move(params.content);
-    entered.content.file.clear(); // the page can't show it again, and would copy it
-    homework_query same;
-    same.package_id = package_id;
-    same.reply_to = params.content.reply_to;
-    co_return co_await render_homework_page(ctx, who, same, entered);
+    submission_fields form_values;
+    form_values.form_error = co_await site::catch_form_error(ctx.pages, viewer, work());
+    if (result.created)
+        co_return http::response::redirect(path_of_own_task(result.created->task_id));
+    if (form_values.form_error.empty())
+        form_values.form_error.sentence =
+            ctx.pages.text(viewer.language, msg("You have no submissions left today."));
+    form_values.content = std::move(params.content);
+    form_values.content.file.clear(); // the page can't show it again, and would copy it
+    homework_query same_page;
+    same_page.package_id = package_id;
+    same_page.reply_to = params.content.reply_to;
+    co_return co_await render_homework_page(ctx, viewer, same_page, form_values);
 }
 
 // If a worker already has the task, nothing is cancelled, and the task's page shows that. Idempotent.
-async_response handle_withdraw_submission(const context& ctx, http::request& request, const visitor& who)
+async_response handle_withdraw_submission(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto task_id = site::path_uuid(request, "task");
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_await site::catch_form_error_text(ctx.pages, who,
-        ctx.db.transact([&](db::transaction& tx) { cancel_own_task(tx, by, who.user_id, task_id); }));
+    const auto by = viewer.as_actor(request);
+    co_await site::catch_form_error_text(ctx.pages, viewer,
+        ctx.db.transact([&](db::transaction& tx) { cancel_own_task(tx, by, viewer.user_id, task_id); }));
     co_return http::response::redirect(path_of_own_task(task_id));
 }
 

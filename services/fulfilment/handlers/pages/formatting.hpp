@@ -35,7 +35,7 @@ struct submission_fields
     site::form_error form_error{};
 };
 nlohmann::json form_inputs_json(
-    const site::page_translator& tr, const package& package, const submission_fields& entered);
+    const site::page_translator& tr, const package& package, const submission_fields& form_values);
 // The input name of the package's n-th extra field.
 std::string custom_field_input_name(std::size_t index);
 

@@ -21,7 +21,7 @@
 namespace coursegate::fulfilment {
 namespace {
 
-using texts::say;
+using texts::msg;
 using namespace std::chrono_literals;
 
 constexpr std::string_view packages_tab = "/packages";
@@ -59,7 +59,7 @@ std::string link_type_label(const site::page_translator& tr, link_type type)
     case link_type::any:
         break;
     }
-    return tr.text(say("any other site"));
+    return tr.text(msg("any other site"));
 }
 
 std::string join_lines(const std::vector<std::string>& lines)
@@ -80,11 +80,11 @@ package_fields to_form_fields(const package& package)
         {"max_attempts", std::to_string(package.max_attempts)}};
     if (package.due)
         out["due_hours"] = std::to_string(std::chrono::ceil<std::chrono::hours>(*package.due).count());
-    std::vector<std::string> needed, others;
+    std::vector<std::string> required_names, optional_names;
     for (const auto& f : package.fields)
-        (f.is_required ? needed : others).push_back(f.name);
-    out["needed_fields"] = join_lines(needed);
-    out["other_fields"] = join_lines(others);
+        (f.is_required ? required_names : optional_names).push_back(f.name);
+    out["needed_fields"] = join_lines(required_names);
+    out["other_fields"] = join_lines(optional_names);
     for (const auto kind : package.link_types)
         out["kind-" + std::string(to_string(kind))] = "on";
     if (package.accepts_file)
@@ -104,41 +104,42 @@ package_fields read_package_fields(site::form& form)
     return out;
 }
 
-int parse_number_field(const package_fields& entered, const std::string& input, int min_value, int max_value)
+int parse_number_field(
+    const package_fields& form_values, const std::string& input, int min_value, int max_value)
 {
-    const auto& text = entered.at(input);
+    const auto& text = form_values.at(input);
     if (text.size() < 10 && !text.empty() && text.find_first_not_of("0123456789") == text.npos)
         if (const int n = std::stoi(text); n >= min_value && n <= max_value)
             return n;
     throw site::invalid(input,
-        input::error_message{std::string(say("“{typed}”: enter a number from {least} to {max}.")),
+        input::error_message{std::string(msg("“{typed}”: enter a number from {least} to {max}.")),
             {{"typed", text}, {"least", std::to_string(min_value)}, {"max", std::to_string(max_value)}}});
 }
 
 // Returns `package` updated with the entered fields.
-package parse_package_fields(package package, const package_fields& entered)
+package parse_package_fields(package package, const package_fields& form_values)
 {
-    package.course_id = site::validate_stepik_id(entered.at("course"), "course");
-    package.title = entered.at("title");
-    package.description = entered.at("description");
-    package.category = entered.at("category");
-    package.submissions_per_day = parse_number_field(entered, "submissions_per_day", 1, 1000);
-    package.features = non_empty_lines(entered.at("features"));
-    package.size_limits = non_empty_lines(entered.at("size_limits"));
-    package.lease = std::chrono::minutes(parse_number_field(entered, "lease_minutes", 1, 7 * 24 * 60));
-    package.max_attempts = parse_number_field(entered, "max_attempts", 1, 100);
+    package.course_id = site::validate_stepik_id(form_values.at("course"), "course");
+    package.title = form_values.at("title");
+    package.description = form_values.at("description");
+    package.category = form_values.at("category");
+    package.submissions_per_day = parse_number_field(form_values, "submissions_per_day", 1, 1000);
+    package.features = non_empty_lines(form_values.at("features"));
+    package.size_limits = non_empty_lines(form_values.at("size_limits"));
+    package.lease = std::chrono::minutes(parse_number_field(form_values, "lease_minutes", 1, 7 * 24 * 60));
+    package.max_attempts = parse_number_field(form_values, "max_attempts", 1, 100);
     package.due.reset();
-    if (!entered.at("due_hours").empty())
-        package.due = std::chrono::hours(parse_number_field(entered, "due_hours", 1, 365 * 24));
+    if (!form_values.at("due_hours").empty())
+        package.due = std::chrono::hours(parse_number_field(form_values, "due_hours", 1, 365 * 24));
     package.link_types.clear();
     for (const auto kind : all_link_types())
-        if (entered.contains("kind-" + std::string(to_string(kind))))
+        if (form_values.contains("kind-" + std::string(to_string(kind))))
             package.link_types.push_back(kind);
-    package.accepts_file = entered.contains("accepts_file");
+    package.accepts_file = form_values.contains("accepts_file");
     package.fields.clear();
-    for (const auto& name : non_empty_lines(entered.at("needed_fields")))
+    for (const auto& name : non_empty_lines(form_values.at("needed_fields")))
         package.fields.push_back({name, true});
-    for (const auto& name : non_empty_lines(entered.at("other_fields")))
+    for (const auto& name : non_empty_lines(form_values.at("other_fields")))
         package.fields.push_back({name, false});
     return package;
 }
@@ -146,23 +147,23 @@ package parse_package_fields(package package, const package_fields& entered)
 std::string format_daily_limit(const site::page_translator& tr, const package& package)
 {
     return tr.plural(
-        say("{n} submission per day"), say("{n} submissions per day"), package.submissions_per_day);
+        msg("{n} submission per day"), msg("{n} submissions per day"), package.submissions_per_day);
 }
 
 // Empty while both quotas are less than half full.
 std::string format_storage_usage(
     const site::page_translator& tr, const storage_usage& stored, const storage_limits& limits)
 {
-    if (stored.of_package * 2 < limits.package * bytes_in_mb &&
-        stored.of_author * 2 < limits.author * bytes_in_mb)
+    if (stored.package_bytes * 2 < limits.package * bytes_in_mb &&
+        stored.author_bytes * 2 < limits.author * bytes_in_mb)
         return {};
     const auto in_mb = [](std::int64_t bytes) {
         return std::to_string((bytes + bytes_in_mb - 1) / bytes_in_mb);
     };
-    return tr.text(say("This package uses {used} of {max} MB. All packages by this author use {all_used} of "
+    return tr.text(msg("This package uses {used} of {max} MB. All packages by this author use {all_used} of "
                        "{max_total} MB."),
-        {{"used", in_mb(stored.of_package)}, {"max", std::to_string(limits.package)},
-            {"all_used", in_mb(stored.of_author)}, {"max_total", std::to_string(limits.author)}});
+        {{"used", in_mb(stored.package_bytes)}, {"max", std::to_string(limits.package)},
+            {"all_used", in_mb(stored.author_bytes)}, {"max_total", std::to_string(limits.author)}});
 }
 
 struct package_view
@@ -172,43 +173,44 @@ struct package_view
     storage_usage stored;
 };
 
-page_response render_package_form(const context& ctx, const visitor& who, base::uuid package_id,
+page_response render_package_form(const context& ctx, const visitor& viewer, base::uuid package_id,
     std::optional<package_fields> sent, site::form_error error)
 {
     const auto view = co_await ctx.db.snapshot([&](db::transaction& tx) {
         package_view out;
         out.saved = find_package(tx, package_id);
-        const auto own = site::rights_of(who).editable_courses();
-        out.courses = out.saved ? site::course_titles(tx, own) : site::active_course_titles(tx, own);
+        const auto editable_courses = site::rights_of(viewer).editable_courses();
+        out.courses = out.saved ? site::course_titles(tx, editable_courses)
+                                : site::active_course_titles(tx, editable_courses);
         if (out.saved) {
-            site::require_can_edit(who, out.saved->course_id);
+            site::require_can_edit(viewer, out.saved->course_id);
             out.stored = load_storage_usage(tx, package_id);
         }
         return out;
     });
-    const site::page_translator tr(ctx.pages, who);
-    package beginning;
-    beginning.link_types = {link_type::any};
-    const auto entered = sent ? *sent : to_form_fields(view.saved.value_or(beginning));
+    const site::page_translator tr(ctx.pages, viewer);
+    package defaults;
+    defaults.link_types = {link_type::any};
+    const auto form_values = sent ? *sent : to_form_fields(view.saved.value_or(defaults));
 
     nlohmann::json data{{"action", path_of_package_form(package_id)},
         {"package_id", base::to_string(package_id)}, {"is_saved", view.saved.has_value()},
-        {"heading", view.saved ? view.saved->title : tr.text(say("New package"))},
-        {"no_course", view.courses.empty()}, {"accepts_file", entered.contains("accepts_file")}};
-    for (const auto& [input, text] : entered)
+        {"heading", view.saved ? view.saved->title : tr.text(msg("New package"))},
+        {"no_course", view.courses.empty()}, {"accepts_file", form_values.contains("accepts_file")}};
+    for (const auto& [input, text] : form_values)
         data["typed_" + input] = text;
-    const bool is_beside = std::ranges::find(validated_inputs, error.field) != validated_inputs.end();
-    if (is_beside)
+    const bool is_field_error = std::ranges::find(validated_inputs, error.field) != validated_inputs.end();
+    if (is_field_error)
         data["wrong"][error.field] = true;
-    data["at_field"] = is_beside;
+    data["at_field"] = is_field_error;
     for (const auto& course : view.courses)
         if (!view.saved || view.saved->course_id == course.course_id) // a package can't change its course
             data["courses"].push_back({{"id", course.course_id}, {"course_title", course.title},
-                {"chosen", entered.at("course") == std::to_string(course.course_id)}});
+                {"chosen", form_values.at("course") == std::to_string(course.course_id)}});
     for (const auto kind : all_link_types()) {
-        const std::string word(to_string(kind));
-        data["kinds"].push_back({{"kind", word}, {"label", link_type_label(tr, kind)},
-            {"ticked", entered.contains("kind-" + word)}});
+        const std::string type_name(to_string(kind));
+        data["kinds"].push_back({{"kind", type_name}, {"label", link_type_label(tr, kind)},
+            {"ticked", form_values.contains("kind-" + type_name)}});
     }
     if (view.saved)
         data["preview"].push_back(
@@ -216,53 +218,53 @@ page_response render_package_form(const context& ctx, const visitor& who, base::
                 {"about_html", site::markdown_to_html(view.saved->description, 3)},
                 {"inputs", form_inputs_json(tr, *view.saved, {})}});
     data["room"] = format_storage_usage(tr, view.stored, ctx.limits);
-    co_return render_staff_page(ctx, who, "package_form", packages_tab, std::move(data), error.sentence);
+    co_return render_staff_page(ctx, viewer, "package_form", packages_tab, std::move(data), error.sentence);
 }
 
 } // namespace
 
-page_response packages_page(const context& ctx, http::request& request, const visitor& who)
+page_response packages_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.read_once(
-        [&](db::transaction& tx) { return list_packages(tx, site::rights_of(who)); });
-    const site::page_translator tr(ctx.pages, who);
+        [&](db::transaction& tx) { return list_packages(tx, site::rights_of(viewer)); });
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"none", found.empty()}, {"packages", nlohmann::json::array()}};
     for (const auto& p : found)
         data["packages"].push_back({{"path", path_of_package_form(p.package_id)}, {"package_title", p.title},
             {"amount", format_daily_limit(tr, p)}});
-    co_return render_staff_page(ctx, who, "package_list", packages_tab, std::move(data));
+    co_return render_staff_page(ctx, viewer, "package_list", packages_tab, std::move(data));
 }
 
-page_response new_package_page(const context& ctx, http::request& request, const visitor& who)
+page_response new_package_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    return render_package_form(ctx, who, base::new_uuid(), std::nullopt, {});
+    return render_package_form(ctx, viewer, base::new_uuid(), std::nullopt, {});
 }
 
-page_response edit_package_page(const context& ctx, http::request& request, const visitor& who)
+page_response edit_package_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
-    return render_package_form(ctx, who, id, std::nullopt, {});
+    return render_package_form(ctx, viewer, id, std::nullopt, {});
 }
 
 // Idempotent: a resent form saves the same values.
-page_response save_package_form(const context& ctx, http::request& request, const visitor& who)
+page_response save_package_form(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request, site::form::signed_in_limits);
-    const auto entered = read_package_fields(f);
+    const auto form_values = read_package_fields(f);
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
             auto p = find_package(tx, id).value_or(package{});
             p.package_id = id;
-            save_package(tx, by, who, parse_package_fields(std::move(p), entered));
+            save_package(tx, by, viewer, parse_package_fields(std::move(p), form_values));
         }));
     if (!error.empty())
-        co_return co_await render_package_form(ctx, who, id, entered, error);
+        co_return co_await render_package_form(ctx, viewer, id, form_values, error);
     co_return http::response::redirect(path_of_package_form(id));
 }
 

@@ -21,7 +21,7 @@
 namespace coursegate::fulfilment {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::chrono::hours task_count_period{24 * 30};
 constexpr int tasks_per_page = 50;
@@ -30,12 +30,12 @@ constexpr int tasks_per_section = 10;
 struct work_tab
 {
     std::string_view path, title;
-    site::right needs;
+    site::right required_right;
 };
 constexpr auto work_tabs = std::to_array<work_tab>({
-    {"", say("Submissions"), site::right::homework},
-    {"/packages", say("Packages"), site::right::sales},
-    {"/workers", say("Reviewers"), site::right::homework},
+    {"", msg("Submissions"), site::right::homework},
+    {"/packages", msg("Packages"), site::right::sales},
+    {"/workers", msg("Reviewers"), site::right::homework},
 });
 
 // The filters of the task list. The first shows the tasks that need attention.
@@ -46,12 +46,12 @@ struct list_filter
     int task_counts::* count = nullptr;
 };
 constexpr auto list_filters = std::to_array<list_filter>({
-    {"", say("Current")},
-    {"waiting", say("Awaiting review"), &task_counts::waiting},
-    {"leased", say("In review"), &task_counts::leased},
-    {"done", say("Done"), &task_counts::done},
-    {"failed", say("Failed"), &task_counts::failed},
-    {"cancelled", say("Cancelled"), &task_counts::cancelled},
+    {"", msg("Current")},
+    {"waiting", msg("Awaiting review"), &task_counts::waiting},
+    {"leased", msg("In review"), &task_counts::leased},
+    {"done", msg("Done"), &task_counts::done},
+    {"failed", msg("Failed"), &task_counts::failed},
+    {"cancelled", msg("Cancelled"), &task_counts::cancelled},
 });
 
 nlohmann::json task_row_json(const site::page_translator& tr, const task& task)
@@ -59,7 +59,7 @@ nlohmann::json task_row_json(const site::page_translator& tr, const task& task)
     const auto sent = submission_summary(task);
     const auto path = path_of_task(task.task_id);
     std::string facts = task.title + " · " +
-                        tr.text(texts::say("#{number}"), {{"number", std::to_string(task.number)}}) + " · " +
+                        tr.text(texts::msg("#{number}"), {{"number", std::to_string(task.number)}}) + " · " +
                         tr.time_ago(task.created_at);
     if (task.state != task_state::waiting && !task.worker.empty())
         facts += " · " + task.worker;
@@ -68,7 +68,7 @@ nlohmann::json task_row_json(const site::page_translator& tr, const task& task)
         {"reason", task.state == task_state::failed ? task.result : std::string()}, {"late", ""},
         {"can_send_back", task.state == task_state::failed}};
     if (task.is_late(tr.now()))
-        out["late"] = tr.text(say("was due {when}"), {{"when", tr.format_time(*task.due_at)}});
+        out["late"] = tr.text(msg("was due {when}"), {{"when", tr.format_time(*task.due_at)}});
     return out;
 }
 
@@ -84,23 +84,24 @@ struct task_list_view
     bool has_packages = false;
     task_counts counted;
     std::vector<task_section> sections;
-    std::optional<std::int64_t> more; // cursor of the next page: a task's number
+    std::optional<std::int64_t> next_cursor; // cursor of the next page: a task's number
 };
 
 // The tasks that need attention, the most urgent first. No task appears in two sections.
-std::vector<task_section> load_urgent_task_sections(db::transaction& tx, const visitor& who)
+std::vector<task_section> load_urgent_task_sections(db::transaction& tx, const visitor& viewer)
 {
-    const auto may = site::rights_of(who);
+    const auto rights = site::rights_of(viewer);
     task_filter own, failed, late, waiting;
     own.state = task_state::leased;
-    own.worker_id = worker_of(who).worker_id;
+    own.worker_id = worker_of(viewer).worker_id;
     failed.state = task_state::failed;
     late.only_late = true;
     waiting.state = task_state::waiting;
-    std::vector<task_section> out{{say("Assigned to you"), list_tasks(tx, may, own, tasks_per_section), true},
-        {say("Failed reviews that need attention"), list_tasks(tx, may, failed, tasks_per_section)},
-        {say("Overdue"), list_tasks(tx, may, late, tasks_per_section)},
-        {say("Awaiting review"), list_tasks(tx, may, waiting, tasks_per_section)}};
+    std::vector<task_section> out{
+        {msg("Assigned to you"), list_tasks(tx, rights, own, tasks_per_section), true},
+        {msg("Failed reviews that need attention"), list_tasks(tx, rights, failed, tasks_per_section)},
+        {msg("Overdue"), list_tasks(tx, rights, late, tasks_per_section)},
+        {msg("Awaiting review"), list_tasks(tx, rights, waiting, tasks_per_section)}};
     std::erase_if(out[2].tasks, [&](const task& task) {
         return task.worker_id == own.worker_id && task.state == task_state::leased;
     });
@@ -111,45 +112,45 @@ std::vector<task_section> load_urgent_task_sections(db::transaction& tx, const v
 
 } // namespace
 
-http::response render_staff_page(const context& ctx, const visitor& who, std::string_view name,
+http::response render_staff_page(const context& ctx, const visitor& viewer, std::string_view name,
     std::string_view path, nlohmann::json data, const std::string& error)
 {
     data["fault"] = error;
-    data["sells"] = site::rights_of(who, site::right::sales).can_edit_any();
-    for (const auto& [tab, title, needs] : work_tabs)
-        if (site::rights_of(who, needs).is_staff())
+    data["sells"] = site::rights_of(viewer, site::right::sales).can_edit_any();
+    for (const auto& [tab, title, required_right] : work_tabs)
+        if (site::rights_of(viewer, required_right).is_staff())
             data["tabs"].push_back({{"path", path_of_tasks().append(tab)},
-                {"name", ctx.pages.text(who.language, title)}, {"chosen", tab == path}});
-    auto part = ctx.pages.render_content(name, data, site::reader_of(who));
+                {"name", ctx.pages.text(viewer.language, title)}, {"chosen", tab == path}});
+    auto part = ctx.pages.render_content(name, data, site::reader_of(viewer));
     part.is_wide = true;
     return site::to_response(part, error.empty() ? 200 : 422);
 }
 
-page_response task_list_page(const context& ctx, http::request& request, const visitor& who)
+page_response task_list_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
-    const auto word = query.text("show").value_or("");
+    const auto filter_key = query.text("show").value_or("");
     const auto before = query.number("before");
     query.reject_unread_fields();
-    const auto* shown = std::ranges::find(list_filters, word, &list_filter::key);
-    if (shown == list_filters.end())
+    const auto* selected_filter = std::ranges::find(list_filters, filter_key, &list_filter::key);
+    if (selected_filter == list_filters.end())
         throw site::invalid("show", "List not found.");
 
     const auto load_view = [&](db::transaction& tx) {
-        const auto may = site::rights_of(who);
+        const auto rights = site::rights_of(viewer);
         task_list_view out;
-        out.has_packages = !list_packages(tx, may).empty();
-        out.counted = total_task_counts(tx, may, base::now() - task_count_period);
-        if (word.empty()) {
-            out.sections = load_urgent_task_sections(tx, who);
+        out.has_packages = !list_packages(tx, rights).empty();
+        out.counted = total_task_counts(tx, rights, base::now() - task_count_period);
+        if (filter_key.empty()) {
+            out.sections = load_urgent_task_sections(tx, viewer);
             return out;
         }
         task_filter filter;
-        filter.state = base::find_enum<task_state>(word);
+        filter.state = base::find_enum<task_state>(filter_key);
         filter.before = before;
-        task_section all{shown->name, list_tasks(tx, may, filter, tasks_per_page + 1)};
+        task_section all{selected_filter->name, list_tasks(tx, rights, filter, tasks_per_page + 1)};
         if (site::drop_extra_row(all.tasks, tasks_per_page))
-            out.more = all.tasks.back().number;
+            out.next_cursor = all.tasks.back().number;
         if (!all.tasks.empty())
             out.sections.push_back(std::move(all));
         return out;
@@ -161,11 +162,11 @@ page_response task_list_page(const context& ctx, http::request& request, const v
         for (const auto& s : out.sections)
             for (const auto& t : s.tasks)
                 senders.push_back(t.user_id);
-        links = {tx, who, senders, site::right::homework};
+        links = {tx, viewer, senders, site::right::homework};
         return out;
     });
 
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const bool is_used = view.counted.total() > 0 || !view.sections.empty();
     nlohmann::json data{{"no_package", !view.has_packages}, {"not_sold", view.has_packages && !is_used},
         {"is_used", is_used}, {"nothing", is_used && view.sections.empty()},
@@ -174,7 +175,7 @@ page_response task_list_page(const context& ctx, http::request& request, const v
         data["lists"].push_back(
             {{"path",
                  path_of_tasks() + (list_filter.key.empty() ? "" : "?show=" + std::string(list_filter.key))},
-                {"name", tr.text(list_filter.name)}, {"chosen", list_filter.key == word},
+                {"name", tr.text(list_filter.name)}, {"chosen", list_filter.key == filter_key},
                 {"count", list_filter.count != nullptr ? tr.number(view.counted.*list_filter.count)
                                                        : std::string()}});
     for (const auto& listed : view.sections) {
@@ -186,21 +187,23 @@ page_response task_list_page(const context& ctx, http::request& request, const v
         if (listed.is_own)
             data["has_own"] = true;
     }
-    if (view.more)
-        data["earlier"] = path_of_tasks() + "?show=" + word + "&before=" + std::to_string(*view.more);
-    co_return render_staff_page(ctx, who, "task_list", "", std::move(data));
+    if (view.next_cursor)
+        data["earlier"] =
+            path_of_tasks() + "?show=" + filter_key + "&before=" + std::to_string(*view.next_cursor);
+    co_return render_staff_page(ctx, viewer, "task_list", "", std::move(data));
 }
 
 // After a crash that follows the lease's commit, the task appears under "Assigned to you".
-page_response handle_claim_next_task(const context& ctx, http::request& request, const visitor& who)
+page_response handle_claim_next_task(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::submitted_form(request).reject_unread_fields();
-    lease_filter what;
-    what.courses = reviewable_courses(who);
+    lease_filter filter;
+    filter.courses = reviewable_courses(viewer);
     lease_request params;
-    params.who = worker_of(who);
-    const auto given = co_await ctx.work.wait_and_lease_tasks(what, params, std::chrono::seconds(0));
-    co_return http::response::redirect(given.empty() ? path_of_tasks() : path_of_task(given.front().task_id));
+    params.assignee = worker_of(viewer);
+    const auto leased_tasks = co_await ctx.work.wait_and_lease_tasks(filter, params, std::chrono::seconds(0));
+    co_return http::response::redirect(
+        leased_tasks.empty() ? path_of_tasks() : path_of_task(leased_tasks.front().task_id));
 }
 
 std::vector<site::inner_route> staff_page_routes(const context& ctx)

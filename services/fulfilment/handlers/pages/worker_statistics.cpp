@@ -12,26 +12,26 @@
 namespace coursegate::fulfilment {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::chrono::hours worker_stats_period{24 * 30};
 
 } // namespace
 
-page_response worker_statistics_page(const context& ctx, http::request& request, const visitor& who)
+page_response worker_statistics_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return list_worker_stats(tx, site::rights_of(who), base::now() - worker_stats_period);
+        return list_worker_stats(tx, site::rights_of(viewer), base::now() - worker_stats_period);
     });
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"none", found.empty()}, {"workers", nlohmann::json::array()}};
     for (const auto& stats : found)
-        data["workers"].push_back({{"worker", stats.name.empty() ? tr.text(say("someone")) : stats.name},
+        data["workers"].push_back({{"worker", stats.name.empty() ? tr.text(msg("someone")) : stats.name},
             {"active_leases", tr.number(stats.active_leases)}, {"done", tr.number(stats.done)},
             {"failed", tr.number(stats.failed)}, {"seen", tr.time_ago(stats.last_seen_at)},
             {"is_silent", stats.unresponsive_since.has_value()}});
-    co_return render_staff_page(ctx, who, "worker_stats", "/workers", std::move(data));
+    co_return render_staff_page(ctx, viewer, "worker_stats", "/workers", std::move(data));
 }
 
 } // namespace coursegate::fulfilment

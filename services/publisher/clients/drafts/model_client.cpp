@@ -15,9 +15,9 @@ constexpr int max_output_tokens = 3'000; // a reasoning model thinks within this
 // Null where the response has nothing at `pointer`.
 const nlohmann::json& json_at_pointer(const nlohmann::json& body, const std::string& pointer)
 {
-    static const nlohmann::json nothing;
+    static const nlohmann::json null_json;
     const nlohmann::json::json_pointer location(pointer);
-    return body.contains(location) ? body.at(location) : nothing;
+    return body.contains(location) ? body.at(location) : null_json;
 }
 
 std::string string_at_pointer(const nlohmann::json& body, const std::string& pointer)
@@ -53,7 +53,7 @@ model_response parse_model_response(const nlohmann::json& body)
 {
     model_response out{model_response::complete, string_at_pointer(body, "/choices/0/message/content"),
         parse_token_usage(body)};
-    const auto ending =
+    const auto finish_reason =
         string_at_pointer(body, "/choices/0/finish_reason") + string_at_pointer(body, "/stop_reason");
     if (const auto& blocks = json_at_pointer(body, "/content"); blocks.is_array())
         for (const auto& block : blocks)
@@ -61,12 +61,12 @@ model_response parse_model_response(const nlohmann::json& body)
     if (const auto image = base::from_base64(string_at_pointer(body, "/data/0/b64_json")))
         out.content += *image;
 
-    if (ending == "refusal" || ending == "content_filter" ||
+    if (finish_reason == "refusal" || finish_reason == "content_filter" ||
         !string_at_pointer(body, "/choices/0/message/refusal").empty())
         out.outcome = model_response::refusal;
-    else if (ending == "length" || ending == "max_tokens")
+    else if (finish_reason == "length" || finish_reason == "max_tokens")
         out.outcome = model_response::truncated;
-    else if (ending.empty() && out.content.empty())
+    else if (finish_reason.empty() && out.content.empty())
         out.outcome = model_response::lost;
     return out;
 }
@@ -99,18 +99,18 @@ async::task<model_response> call_model(http::client& web, const model_endpoint& 
         request.deadline =
             std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());
         request.max_response_bytes = call.max_bytes;
-        const auto got = co_await web.send(std::move(request));
-        if (!got) {
+        const auto http_result = co_await web.send(std::move(request));
+        if (!http_result) {
             out.outcome =
-                http::is_definitely_unsent(got.error()) ? model_response::busy : model_response::lost;
+                http::is_definitely_unsent(http_result.error()) ? model_response::busy : model_response::lost;
             break;
         }
-        const auto body = nlohmann::json::parse(got->body, nullptr, false);
-        if (got->status == 200)
+        const auto body = nlohmann::json::parse(http_result->body, nullptr, false);
+        if (http_result->status == 200)
             co_return parse_model_response(body);
-        log::warning("model provider returned an error", {{"status", got->status}});
-        out.outcome = classify_model_error(got->status, body);
-        out.retry_after = got->retry_after().value_or(std::chrono::milliseconds(0));
+        log::warning("model provider returned an error", {{"status", http_result->status}});
+        out.outcome = classify_model_error(http_result->status, body);
+        out.retry_after = http_result->retry_after().value_or(std::chrono::milliseconds(0));
         if (out.outcome != model_response::bad_request)
             break;
     }

@@ -10,7 +10,7 @@ namespace coursegate::publisher {
 
 // All data sent to the model. `description` is the subject's public one. Like `prompt` and the titles it is untrusted:
 // it is sent as a JSON string, and validation checks whatever it makes the model say.
-struct draft_brief
+struct draft_input
 {
     post_facts subject;
     std::string locale, description, prompt;
@@ -18,8 +18,8 @@ struct draft_brief
 
 std::string system_prompt(std::string_view locale);
 // Both leave out email addresses, @names and phone numbers.
-std::string build_text_prompt(const draft_brief& brief);
-std::string build_image_prompt(const draft_brief& brief);
+std::string build_text_prompt(const draft_input& input);
+std::string build_image_prompt(const draft_input& input);
 
 struct parsed_draft
 {

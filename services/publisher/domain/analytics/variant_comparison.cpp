@@ -74,12 +74,13 @@ int winning_variant(const conversion& first, const conversion& second)
 {
     const auto first_counts = count_outcomes(first);
     const auto second_counts = count_outcomes(second);
-    const outcomes both{
+    const outcomes pooled{
         first_counts.buyers + second_counts.buyers, first_counts.others + second_counts.others};
     // If the likeliest common share is rejected, every common share is.
     if (first_counts.buyers + first_counts.others == 0 || second_counts.buyers + second_counts.others == 0 ||
         !is_hypothesis_rejected(log_marginal_likelihood(first_counts) +
-                                log_marginal_likelihood(second_counts) - log_likelihood(both, both.rate())))
+                                log_marginal_likelihood(second_counts) -
+                                log_likelihood(pooled, pooled.rate())))
         return 0;
     return first_counts.rate() > second_counts.rate() ? 1 : 2;
 }

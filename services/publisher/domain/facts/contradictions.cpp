@@ -38,8 +38,9 @@ std::optional<unsigned> meaning_of(const std::string& word, std::span<const char
 {
     for (unsigned i = 0; i < entries.size(); ++i)
         for (std::string_view rest = entries[i] + 1; !rest.empty(); rest.remove_prefix(rest.find(' ') + 1)) {
-            const auto known = rest.substr(0, rest.find(' '));
-            if (known.ends_with('*') ? word.starts_with(known.substr(0, known.size() - 1)) : word == known)
+            const auto listed_word = rest.substr(0, rest.find(' '));
+            if (listed_word.ends_with('*') ? word.starts_with(listed_word.substr(0, listed_word.size() - 1))
+                                           : word == listed_word)
                 return i;
         }
     return std::nullopt;
@@ -68,8 +69,8 @@ std::size_t end_of_token(std::u32string_view text, std::size_t from)
 
 struct prose_token
 {
-    std::string typed{}; // with the blanks before it
-    std::string word{};  // folded
+    std::string source_text{}; // with the blanks before it
+    std::string word{};        // folded
 };
 
 // The first and the last token are empty, so that each real one has two neighbours.
@@ -77,13 +78,13 @@ std::vector<prose_token> split_prose(std::string_view prose)
 {
     const auto text = input::to_code_points(prose) + U"    ";
     std::vector<prose_token> out(1);
-    for (std::size_t done = 0, from = 0; from < text.size(); from = std::max(from + 1, done)) {
+    for (std::size_t consumed = 0, from = 0; from < text.size(); from = std::max(from + 1, consumed)) {
         if (input::general_category(text[from]) == "Zs")
             continue;
         const auto to = end_of_token(text, from);
-        const auto typed = input::to_utf8(text.substr(done, to - done));
-        out.push_back({typed, input::fold_for_comparison(typed)});
-        done = to;
+        const auto source_text = input::to_utf8(text.substr(consumed, to - consumed));
+        out.push_back({source_text, input::fold_for_comparison(source_text)});
+        consumed = to;
     }
     out.emplace_back();
     return out;
@@ -108,24 +109,27 @@ std::optional<base::money> read_price(const std::string& number, const std::stri
 
 // This function and the next return the wrong words around `token`, or an empty text.
 std::string wrong_price_at(
-    const prose_token& before, const prose_token& token, const prose_token& after, const post_facts& facts)
+    const prose_token& previous, const prose_token& token, const prose_token& next, const post_facts& facts)
 {
-    const auto is_wrong = [&](const base::money& named) {
-        return std::ranges::none_of(facts.prices, [&](const base::money& real) {
-            return real == named ||
-                   (facts.is_lowest_price && real.currency == named.currency && real.parts < named.parts);
+    const auto is_wrong = [&](const base::money& stated_price) {
+        return std::ranges::none_of(facts.prices, [&](const base::money& actual_price) {
+            return actual_price == stated_price ||
+                   (facts.is_lowest_price && actual_price.currency == stated_price.currency &&
+                       actual_price.parts < stated_price.parts);
         });
     };
-    if (const auto price = read_price(token.word, after.word))
-        return is_wrong(*price) ? token.typed + after.typed : "";
-    if (const auto price = read_price(token.word, before.word); price && !token.typed.starts_with(' '))
-        return is_wrong(*price) ? before.typed + token.typed : "";
-    const bool says_free = meaning_of(token.word, free_words) && before.word != "feel" &&
-                           before.word != "-" && before.word != "/";
-    return says_free && std::ranges::count(facts.prices, 0, &base::money::parts) == 0 ? token.typed : "";
+    if (const auto price = read_price(token.word, next.word))
+        return is_wrong(*price) ? token.source_text + next.source_text : "";
+    if (const auto price = read_price(token.word, previous.word);
+        price && !token.source_text.starts_with(' '))
+        return is_wrong(*price) ? previous.source_text + token.source_text : "";
+    const bool mentions_free = meaning_of(token.word, free_words) && previous.word != "feel" &&
+                               previous.word != "-" && previous.word != "/";
+    return mentions_free && std::ranges::count(facts.prices, 0, &base::money::parts) == 0 ? token.source_text
+                                                                                          : "";
 }
 
-std::string wrong_day_at(const prose_token& before, const prose_token& token, const prose_token& after,
+std::string wrong_day_at(const prose_token& previous, const prose_token& token, const prose_token& next,
     std::chrono::sys_days start, std::chrono::sys_days today)
 {
     const std::chrono::year_month_day date(start);
@@ -133,10 +137,11 @@ std::string wrong_day_at(const prose_token& before, const prose_token& token, co
     const auto year = static_cast<int>(date.year());
     const auto shape = shape_of(token.word);
     if (shape == "0" || shape == "00") {
-        const auto following = meaning_of(after.word, month_words);
-        const auto named = following ? following : meaning_of(before.word, month_words);
-        if (named && (*named + 1 != month || std::stoul(token.word) != day))
-            return following ? token.typed + after.typed : before.typed + token.typed;
+        const auto next_month = meaning_of(next.word, month_words);
+        const auto named_month = next_month ? next_month : meaning_of(previous.word, month_words);
+        if (named_month && (*named_month + 1 != month || std::stoul(token.word) != day))
+            return next_month ? token.source_text + next.source_text
+                              : previous.source_text + token.source_text;
     }
     bool is_wrong = false;
     if (shape == "00.00.0000" || shape == "0.00.0000")
@@ -145,12 +150,12 @@ std::string wrong_day_at(const prose_token& before, const prose_token& token, co
         is_wrong = token.word != fmt::format("{:02}.{:02}", day, month);
     else if (shape == "0000-00-00")
         is_wrong = token.word != fmt::format("{}-{:02}-{:02}", year, month, day);
-    else if (const auto ahead = meaning_of(token.word, days_ahead_words))
-        is_wrong = today + std::chrono::days(*ahead) != start;
+    else if (const auto days_ahead = meaning_of(token.word, days_ahead_words))
+        is_wrong = today + std::chrono::days(*days_ahead) != start;
     else if (const auto weekday = meaning_of(token.word, weekday_words);
-        weekday && meaning_of(before.word, weekday_prepositions))
+        weekday && meaning_of(previous.word, weekday_prepositions))
         is_wrong = std::chrono::weekday(*weekday) != std::chrono::weekday(start);
-    return is_wrong ? token.typed : "";
+    return is_wrong ? token.source_text : "";
 }
 
 // A text that names the start may name other times too: the doors, the end, another zone.
@@ -177,13 +182,13 @@ std::vector<text_finding> find_contradictions(
 {
     using namespace std::chrono;
     std::vector<text_finding> out;
-    std::set<std::string> seen{""};
-    const auto add = [&](const std::string& rule, std::string_view typed) {
+    std::set<std::string> reported{""};
+    const auto add = [&](const std::string& rule, std::string_view source_text) {
         const auto sentence = rule == "wrong_price"
-                                  ? texts::say("“{found}” does not match the current price.")
-                                  : texts::say("“{found}” does not match the start of the event.");
-        if (const auto found = input::clean_text(typed); seen.insert(found).second)
-            out.push_back({rule, found, {sentence, {{"found", found}}}});
+                                  ? texts::msg("“{found}” does not match the current price.")
+                                  : texts::msg("“{found}” does not match the start of the event.");
+        if (const auto excerpt = input::clean_text(source_text); reported.insert(excerpt).second)
+            out.push_back({rule, excerpt, {sentence, {{"found", excerpt}}}});
     };
     const auto tokens = split_prose(prose);
     for (std::size_t i = 1; i + 1 < tokens.size() && !facts.prices.empty(); ++i)

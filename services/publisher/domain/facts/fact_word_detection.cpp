@@ -109,8 +109,8 @@ std::map<std::u32string, fact_word> read_word_lists()
 std::u32string replace_homoglyphs(std::u32string word, std::u32string_view from, std::u32string_view to)
 {
     for (auto& c : word)
-        if (const auto at = from.find(c); at != from.npos)
-            c = to[at];
+        if (const auto position = from.find(c); position != from.npos)
+            c = to[position];
     return word;
 }
 
@@ -128,8 +128,8 @@ std::u32string collapse_repeated_letters(std::size_t size, const std::u32string&
 
 const std::map<std::u32string, fact_word>& known_words()
 {
-    static const auto known = read_word_lists();
-    return known;
+    static const auto dictionary = read_word_lists();
+    return dictionary;
 }
 
 bool is_known_word_prefix(const std::u32string& letters)
@@ -154,10 +154,10 @@ bool is_fact_word_prefix(const std::u32string& letters)
 
 std::optional<fact_word> find_fact_word(const std::u32string& word)
 {
-    const auto& known = known_words();
+    const auto& dictionary = known_words();
     std::optional<fact_word> out;
     const auto look_up = [&](const std::u32string& key) {
-        if (const auto found = known.find(key); found != known.end() && !(out && out->is_certain))
+        if (const auto found = dictionary.find(key); found != dictionary.end() && !(out && out->is_certain))
             out = found->second;
     };
     for (const auto& spelling : spelling_variants(word)) {

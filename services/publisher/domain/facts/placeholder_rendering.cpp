@@ -14,7 +14,7 @@
 namespace coursegate::publisher {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_value_length = 300;
 constexpr std::size_t max_description_length = 700; // the rest is behind the link
@@ -27,25 +27,25 @@ std::string sanitize_line(std::string_view text, std::size_t limit)
 
 std::string map_first_character(std::string_view text, char32_t (*change)(char32_t))
 {
-    auto all = input::to_code_points(text);
-    if (!all.empty())
-        all[0] = change(all[0]);
-    return input::to_utf8(all);
+    auto code_points = input::to_code_points(text);
+    if (!code_points.empty())
+        code_points[0] = change(code_points[0]);
+    return input::to_utf8(code_points);
 }
 
 std::string format_access_term(const post_facts& facts, const texts::localizer& localizer)
 {
     if (facts.term == "days")
-        return localizer.plural(say("for {n} day"), say("for {n} days"), facts.days);
+        return localizer.plural(msg("for {n} day"), msg("for {n} days"), facts.days);
     // The end is a midnight in the seller's zone, which is unknown here. Twelve hours earlier, UTC has the last day.
     if (facts.until)
         return localizer.text(
-            say("until {day}"), {{"day", localizer.format_day(*facts.until - std::chrono::hours(12))}});
+            msg("until {day}"), {{"day", localizer.format_day(*facts.until - std::chrono::hours(12))}});
     if (facts.term == "forever")
-        return localizer.text(say("with no time limit"));
+        return localizer.text(msg("with no time limit"));
     return facts.term.empty()
                ? ""
-               : localizer.text(facts.term == "month" ? say("for a month") : say("for a year"));
+               : localizer.text(facts.term == "month" ? msg("for a month") : msg("for a year"));
 }
 
 std::string format_price(const post_facts& facts, const texts::localizer& localizer)
@@ -53,23 +53,23 @@ std::string format_price(const post_facts& facts, const texts::localizer& locali
     std::string out;
     for (const auto& price : facts.prices) {
         if (price.parts == 0 && !facts.is_lowest_price)
-            return localizer.text(say("free"));
+            return localizer.text(msg("free"));
         out += (out.empty() ? "" : " / ") + base::format_money(price, localizer.language());
     }
     if (facts.is_lowest_price)
-        return localizer.text(say("from {price}"), {{"price", out}});
+        return localizer.text(msg("from {price}"), {{"price", out}});
     if (facts.term == "month")
-        return localizer.text(say("{price} a month"), {{"price", out}});
-    return facts.term == "year" ? localizer.text(say("{price} a year"), {{"price", out}}) : out;
+        return localizer.text(msg("{price} a month"), {{"price", out}});
+    return facts.term == "year" ? localizer.text(msg("{price} a year"), {{"price", out}}) : out;
 }
 
 std::string format_seats_left(const post_facts& facts, const texts::localizer& localizer)
 {
     if (!facts.seats_left)
         return "";
-    const auto rendered = *facts.seats_left == 0 ? localizer.text(say("Sold out"))
-                                                 : localizer.plural(say("{n} seat left"),
-                                                       say("{n} seats left"), *facts.seats_left);
+    const auto rendered = *facts.seats_left == 0 ? localizer.text(msg("Sold out"))
+                                                 : localizer.plural(msg("{n} seat left"),
+                                                       msg("{n} seats left"), *facts.seats_left);
     return map_first_character(rendered, input::lower_case);
 }
 
@@ -134,15 +134,16 @@ struct post_lines
     // Returns false, and adds nothing, if the post would be longer than `capacity`.
     bool add(site::text_line line, bool has_gap, std::size_t capacity = max_message_length)
     {
-        auto grown = all.empty() ? 0 : length + (has_gap ? 2 : 1);
+        auto new_length = all.empty() ? 0 : length + (has_gap ? 2 : 1);
         for (const auto& span : line) // Telegram gets the address of an email link as text
-            grown += site::utf8_length(span.text) + (span.url.starts_with("mailto:") ? span.url.size() : 0);
-        if (grown > capacity)
+            new_length +=
+                site::utf8_length(span.text) + (span.url.starts_with("mailto:") ? span.url.size() : 0);
+        if (new_length > capacity)
             return false;
         if (has_gap && !all.empty())
             all.emplace_back();
         all.push_back(std::move(line));
-        length = grown;
+        length = new_length;
         return true;
     }
 };
@@ -163,7 +164,7 @@ std::vector<placeholder> placeholders_of(
         out.push_back({"date", localizer.format_day(*facts.starts_at), true});
         out.push_back({"time", localizer.format_clock(*facts.starts_at), true});
         out.push_back({"venue",
-            facts.is_online ? localizer.text(say("Online")) : sanitize_line(facts.place, max_value_length)});
+            facts.is_online ? localizer.text(msg("Online")) : sanitize_line(facts.place, max_value_length)});
     }
     if (facts.kind != "lesson" && facts.has_subject()) {
         const auto description = site::render_message(description_lines(facts)).plain;
@@ -174,7 +175,7 @@ std::vector<placeholder> placeholders_of(
     if (facts.kind == "product" || facts.kind == "course") {
         out.push_back({"term", format_access_term(facts, localizer)});
         out.push_back({"lessons",
-            facts.lessons > 0 ? localizer.plural(say("{n} lesson"), say("{n} lessons"), facts.lessons) : ""});
+            facts.lessons > 0 ? localizer.plural(msg("{n} lesson"), msg("{n} lessons"), facts.lessons) : ""});
     }
     out.push_back({"link", std::string(link), facts.has_subject()});
     return out;

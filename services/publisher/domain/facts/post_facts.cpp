@@ -29,12 +29,12 @@ std::vector<std::string> changed_material_facts(const post_facts& before, const 
 std::string poster_url(
     const std::string& site_url, const base::uuid& post_id, int revision, const post_facts& facts)
 {
-    auto drawn = std::to_string(revision) + (facts.is_cancelled ? " cancelled" : "");
+    auto poster_content = std::to_string(revision) + (facts.is_cancelled ? " cancelled" : "");
     for (const auto& s : placeholders_of(facts, "en", ""))
         if (s.name != "seats_left" && s.name != "description") // not on the poster
-            drawn += "\n" + s.value;
+            poster_content += "\n" + s.value;
     return site_url + "/posters/" + base::to_string(post_id) + "/" +
-           base::to_hex(base::sha256(drawn)).substr(0, 16) + ".jpg";
+           base::to_hex(base::sha256(poster_content)).substr(0, 16) + ".jpg";
 }
 
 } // namespace coursegate::publisher

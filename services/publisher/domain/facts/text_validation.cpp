@@ -17,7 +17,7 @@
 namespace coursegate::publisher {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Markers for placeholders in the text that readers see. They are private-use characters, so the same character in a
 // text is an error.
@@ -37,9 +37,9 @@ char32_t placeholder_marker(std::string_view name)
     return name == "link" ? link_marker : name == "price" ? price_marker : value_marker;
 }
 
-bool is_one_of(char32_t c, std::u32string_view all)
+bool is_one_of(char32_t c, std::u32string_view characters)
 {
-    return all.find(c) != all.npos;
+    return characters.find(c) != characters.npos;
 }
 
 bool is_in_word_list(const std::u32string& word, std::u32string_view between_blanks)
@@ -50,31 +50,31 @@ bool is_in_word_list(const std::u32string& word, std::u32string_view between_bla
 std::string_view message_for_rule(std::string_view rule, bool is_certain)
 {
     if (rule == "unknown_slot")
-        return say("“{found}” is not a valid placeholder for this post.");
+        return msg("“{found}” is not a valid placeholder for this post.");
     if (rule == "missing_slot")
-        return say("Add {found} to a line that has no empty placeholders.");
+        return msg("Add {found} to a line that has no empty placeholders.");
     if (rule == "glued_slot")
-        return is_certain ? say("Add spaces around the placeholder in “{found}”.")
-                          : say("“{found}” may change the meaning of the placeholder next to it.");
+        return is_certain ? msg("Add spaces around the placeholder in “{found}”.")
+                          : msg("“{found}” may change the meaning of the placeholder next to it.");
     if (rule == "empty")
-        return say("The post could be empty. Add a line without placeholders.");
+        return msg("The post could be empty. Add a line without placeholders.");
     if (rule == "too_long")
-        return say("With placeholders filled in, the text is longer than {found} characters. Shorten it.");
+        return msg("With placeholders filled in, the text is longer than {found} characters. Shorten it.");
     if (rule == "hidden")
-        return is_certain ? say("“{found}” contains an invisible character. Retype it.")
-                          : say("“{found}” mixes alphabets or contains characters that cannot be checked.");
+        return is_certain ? msg("“{found}” contains an invisible character. Retype it.")
+                          : msg("“{found}” mixes alphabets or contains characters that cannot be checked.");
     if (rule == "digit")
-        return say("“{found}” contains a digit. Use placeholders for numbers.");
+        return msg("“{found}” contains a digit. Use placeholders for numbers.");
     if (rule == "number")
-        return say("“{found}” may be an unverified number.");
+        return msg("“{found}” may be an unverified number.");
     if (rule == "promise")
-        return say("“{found}” may be an unverified claim.");
+        return msg("“{found}” may be an unverified claim.");
     if (!is_certain)
-        return say("“{found}” may be an unverified price, time or venue.");
+        return msg("“{found}” may be an unverified price, time or venue.");
     if (rule == "address")
-        return say("“{found}” looks like a URL. Use the link placeholder.");
-    return rule == "date" ? say("“{found}” is a day or month. Use placeholders for dates.")
-                          : say("“{found}” is a currency. Use placeholders for prices.");
+        return msg("“{found}” looks like a URL. Use the link placeholder.");
+    return rule == "date" ? msg("“{found}” is a day or month. Use placeholders for dates.")
+                          : msg("“{found}” is a currency. Use placeholders for prices.");
 }
 
 struct findings
@@ -101,11 +101,12 @@ std::string excerpt_range(std::u32string_view text, std::size_t from, std::size_
     return input::to_utf8(out);
 }
 
-// The characters between the blanks around `at`.
-std::string excerpt_word_at(std::u32string_view text, std::size_t at)
+// The characters between the blanks around `position`.
+std::string excerpt_word_at(std::u32string_view text, std::size_t position)
 {
-    const auto from = text.find_last_of(U" \n", at) + 1;
-    return excerpt_range(text, from, std::max(from, std::min(text.find_first_of(U" \n", at), text.size())));
+    const auto from = text.find_last_of(U" \n", position) + 1;
+    return excerpt_range(
+        text, from, std::max(from, std::min(text.find_first_of(U" \n", position), text.size())));
 }
 
 // Checks the placeholders, and returns the text as readers see it: without tags, and with a marker for each
@@ -113,63 +114,65 @@ std::string excerpt_word_at(std::u32string_view text, std::size_t at)
 std::u32string check_and_mask_placeholders(std::string_view text, const post_facts& facts, findings& out)
 {
     const auto placeholders = placeholders_of(facts, "en", "link");
-    std::u32string seen;
-    std::set<std::string> shown;
+    std::u32string masked_text;
+    std::set<std::string> rendered_placeholders;
     for (const auto& line : site::parse_message(text)) {
-        std::set<std::string> of_line;
-        bool is_left_out = false;
+        std::set<std::string> line_placeholders;
+        bool is_line_omitted = false;
         for (const auto& span : line) {
             if (span.url == "{{link}}")
-                of_line.insert("link");
+                line_placeholders.insert("link");
             else if (!span.url.empty())
                 out.add("address", true, span.url);
             if (span.placeholder.empty()) {
                 // Telegram shows the language above a code block.
                 for (const auto character : input::to_code_points(
                          span.language.empty() ? span.text : span.language + '\n' + span.text))
-                    seen += is_placeholder_marker(character)                                   ? U'\uFFFD'
-                            : input::general_category(character) == "Zs" || character == U'\t' ? U' '
-                                                                                               : character;
+                    masked_text += is_placeholder_marker(character) ? U'\uFFFD'
+                                   : input::general_category(character) == "Zs" || character == U'\t'
+                                       ? U' '
+                                       : character;
                 continue;
             }
             const auto found = std::ranges::find(placeholders, span.placeholder, &placeholder::name);
             if (found == placeholders.end())
                 out.add("unknown_slot", true, span.text);
-            is_left_out = is_left_out || (found != placeholders.end() && found->value.empty());
-            of_line.insert(span.placeholder);
-            seen += placeholder_marker(span.placeholder);
+            is_line_omitted = is_line_omitted || (found != placeholders.end() && found->value.empty());
+            line_placeholders.insert(span.placeholder);
+            masked_text += placeholder_marker(span.placeholder);
         }
-        if (!is_left_out)
-            shown.merge(of_line);
-        seen += U'\n';
+        if (!is_line_omitted)
+            rendered_placeholders.merge(line_placeholders);
+        masked_text += U'\n';
     }
     for (const auto& s : placeholders)
-        if (s.is_required && !shown.contains(s.name))
+        if (s.is_required && !rendered_placeholders.contains(s.name))
             out.add("missing_slot", true, "{{" + s.name + "}}");
-    return seen;
+    return masked_text;
 }
 
 // Only punctuation and emoji may touch a placeholder. Whatever follows a link could become a part of its URL.
-bool touches_placeholder(std::u32string_view text, std::size_t at)
+bool touches_placeholder(std::u32string_view text, std::size_t position)
 {
     const auto is_emoji = [](char32_t c) {
         return c == U'\uFE0F' || (input::general_category(c) == "So" && !is_one_of(c, U"➖➕"));
     };
-    for (auto i = at; i > 0 && !is_one_of(text[i - 1], U" \n"); --i)
+    for (auto i = position; i > 0 && !is_one_of(text[i - 1], U" \n"); --i)
         if (!is_one_of(text[i - 1], U"(«\"„“‘'") && !is_emoji(text[i - 1]))
             return true;
-    const bool is_link = text[at] == link_marker;
-    for (auto i = at + 1; !is_one_of(text[i], U" \n"); ++i)
+    const bool is_link = text[position] == link_marker;
+    for (auto i = position + 1; !is_one_of(text[i], U" \n"); ++i)
         if (!is_one_of(text[i], is_link ? U".,!)" : U".,!?:;)»\"”“’'…") && (is_link || !is_emoji(text[i])))
             return true;
     return false;
 }
 
-bool is_invisible_char(std::u32string_view text, std::size_t at)
+bool is_invisible_char(std::u32string_view text, std::size_t position)
 {
-    const auto character = text[at];
+    const auto character = text[position];
     if (character == U'\u200D' || character == U'\uFE0F') // parts of emoji
-        return at == 0 || input::is_letter(text[at - 1]) || is_placeholder_marker(text[at - 1]);
+        return position == 0 || input::is_letter(text[position - 1]) ||
+               is_placeholder_marker(text[position - 1]);
     const auto category = input::general_category(character);
     // Other characters that are newer than our tables may be digits.
     const bool is_new_emoji = category == "Cn" && character >= U'\U0001F300' && character <= U'\U0001FAFF';
@@ -185,7 +188,7 @@ void check_characters(std::u32string_view text, findings& out)
             out.add(rule, is_certain, excerpt_word_at(text, i));
         };
         const auto folded = input::fold_letter(character);
-        const bool is_clock_face = character >= U'🕐' && character <= U'🕧';
+        const bool is_clock_emoji = character >= U'🕐' && character <= U'🕧';
         if (is_placeholder_marker(character)) {
             if (touches_placeholder(text, i))
                 add("glued_slot", true);
@@ -193,7 +196,7 @@ void check_characters(std::u32string_view text, findings& out)
         else if (character != U'\n' && is_invisible_char(text, i))
             add("hidden", true);
         else if (input::general_category(character)[0] == 'N' ||
-                 folded.find_first_of(U"0123456789") != folded.npos || is_clock_face ||
+                 folded.find_first_of(U"0123456789") != folded.npos || is_clock_emoji ||
                  is_one_of(character, U"🔟💯🔢🔞⚀⚁⚂⚃⚄⚅零一二三四五六七八九十百千万"))
             add("digit", true);
         else if (input::general_category(character) == "Sc" || is_one_of(character, U"💲💵💶💷💴"))
@@ -223,15 +226,15 @@ std::vector<letter_run> split_letter_runs(std::u32string_view text)
     std::vector<letter_run> out;
     std::u32string gap = U" ";
     for (std::size_t i = 0; i < text.size(); ++i) {
-        const auto is_flag_half = [](char32_t c) { return c >= U'🇦' && c <= U'🇿'; };
-        if (is_flag_half(text[i]) && is_flag_half(text[i + 1]))
+        const auto is_regional_indicator = [](char32_t c) { return c >= U'🇦' && c <= U'🇿'; };
+        if (is_regional_indicator(text[i]) && is_regional_indicator(text[i + 1]))
         { // a pair is drawn as a flag, a half as a letter
             gap += text[i++];
             continue;
         }
         if (is_one_of(text[i], U"'’ʼ") && is_one_of(text[i + 1], U"яюєїЯЮЄЇ")) // inside a Ukrainian word
             continue;
-        const bool is_hump =
+        const bool is_case_boundary =
             i > 0 && input::general_category(text[i]) == "Lu" && input::general_category(text[i - 1]) == "Ll";
         for (const auto character : input::fold_letter(text[i])) {
             if ((!input::is_letter(character) || character == U'ʼ') && !is_placeholder_marker(character))
@@ -239,7 +242,7 @@ std::vector<letter_run> split_letter_runs(std::u32string_view text)
                 gap += character == U'。' ? U'.' : character;
                 continue;
             }
-            if (!gap.empty() || is_hump)
+            if (!gap.empty() || is_case_boundary)
                 out.push_back({U"", std::exchange(gap, U""), i});
             out.back().letters += character;
             out.back().to = i + 1;
@@ -257,18 +260,18 @@ void check_fact_words_at(
     for (auto last = first;
         last < runs.size() && word.size() < 16 && (last == first || is_fact_word_prefix(word)); ++last)
     {
-        const auto begun = word.size();
+        const auto previous_size = word.size();
         word += runs[last].letters;
         has_blank =
             has_blank || (last > first && runs[last].gap.find_first_of(U" \n") != std::u32string::npos);
         is_spelled = is_spelled && runs[last].letters.size() == 1;
-        const auto found = find_fact_word(word);
-        if (!found || (last > first && found->matched <= begun))
+        const auto match = find_fact_word(word);
+        if (!match || (last > first && match->matched <= previous_size))
             continue;
         // Ordinary neighbours may join by chance, and short words most often.
-        const bool may_be_chance = has_blank && !(is_spelled && word.size() > 2);
-        if (!may_be_chance || found->matched >= (found->is_certain ? 4 : 6))
-            out.add(found->rule, found->is_certain && !may_be_chance,
+        const bool may_be_coincidence = has_blank && !(is_spelled && word.size() > 2);
+        if (!may_be_coincidence || match->matched >= (match->is_certain ? 4 : 6))
+            out.add(match->rule, match->is_certain && !may_be_coincidence,
                 excerpt_range(text, runs[first].from, runs[last].to));
     }
 }
@@ -277,9 +280,9 @@ void check_fact_words_at(
 std::optional<fact_word> find_fact_suffix(const std::u32string& word)
 {
     for (std::size_t size = 5; size < std::min<std::size_t>(word.size(), 16); ++size) {
-        const auto found = find_fact_word(word.substr(word.size() - size));
-        if (found && found->matched >= (found->is_certain ? 5U : found->rule == "number" ? 6U : 8U))
-            return find_fact_word(word) ? std::nullopt : found;
+        const auto match = find_fact_word(word.substr(word.size() - size));
+        if (match && match->matched >= (match->is_certain ? 5U : match->rule == "number" ? 6U : 8U))
+            return find_fact_word(word) ? std::nullopt : match;
     }
     return std::nullopt;
 }
@@ -318,8 +321,8 @@ void check_words(std::u32string_view text, findings& out)
             return excerpt_range(text, runs[first].from, runs[i].to);
         };
         check_fact_words_at(text, runs, i, out);
-        if (const auto found = find_fact_suffix(word))
-            out.add(found->rule, false, quoted_from(i));
+        if (const auto match = find_fact_suffix(word))
+            out.add(match->rule, false, quoted_from(i));
         if (!is_placeholder_marker(word[0]) && !std::ranges::all_of(word, is_latin) &&
             !std::ranges::all_of(word, is_cyrillic))
             out.add("hidden", false, quoted_from(i));
@@ -349,8 +352,8 @@ std::size_t worst_case_length(std::string_view text, const post_facts& facts)
     const std::string link(80, 'x');
     std::size_t out = 0;
     for (const auto locale : texts::languages) {
-        const auto filled = render_post_text(text, facts, locale, link);
-        out = std::max(out, filled.is_truncated ? max_message_length : filled.length);
+        const auto rendered = render_post_text(text, facts, locale, link);
+        out = std::max(out, rendered.is_truncated ? max_message_length : rendered.length);
     }
     return out;
 }
@@ -360,9 +363,9 @@ std::vector<text_finding> validate_model_text(std::string_view text, const post_
     findings out;
     if (!check_length(text, facts, out))
         return out.all;
-    const auto seen = check_and_mask_placeholders(text, facts, out);
-    check_characters(seen, out);
-    check_words(seen, out);
+    const auto masked_text = check_and_mask_placeholders(text, facts, out);
+    check_characters(masked_text, out);
+    check_words(masked_text, out);
     return out.all;
 }
 
@@ -384,9 +387,10 @@ text_validation validate_author_text(
         prose += '\n';
     }
     // Telegram takes no empty message, and the seats left can vanish without a new approval.
-    auto least = facts;
-    least.seats_left.reset();
-    if (errors.all.empty() && base::trimmed(render_post_text(text, least, "en", "link").plain).empty())
+    auto minimal_facts = facts;
+    minimal_facts.seats_left.reset();
+    if (errors.all.empty() &&
+        base::trimmed(render_post_text(text, minimal_facts, "en", "link").plain).empty())
         errors.add("empty", true, "");
     return {errors.all, find_contradictions(prose, facts, published_at)};
 }

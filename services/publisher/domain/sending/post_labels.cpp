@@ -7,25 +7,25 @@ namespace coursegate::publisher {
 std::string post_button_label(
     const texts::catalogue& catalogue, std::string_view locale, std::string_view subject_kind)
 {
-    return subject_kind == "none" ? "" : catalogue.text(locale, texts::say("Learn more"));
+    return subject_kind == "none" ? "" : catalogue.text(locale, texts::msg("Learn more"));
 }
 
 std::string format_change_note(const texts::catalogue& catalogue, std::string_view locale,
     const post_facts& first, const post_facts& now, bool shows_price)
 {
-    using texts::say;
+    using texts::msg;
     if (now.is_cancelled && !first.is_cancelled)
-        return catalogue.text(locale, say("This event has been cancelled."));
+        return catalogue.text(locale, msg("This event has been cancelled."));
     const auto changes = changed_material_facts(first, now);
     std::string out;
     const auto add = [&](std::string_view change, std::string_view sentence) {
         if (std::ranges::find(changes, change) != changes.end())
             out += (out.empty() ? "" : " ") + catalogue.text(locale, sentence);
     };
-    add("time", say("The time has changed."));
-    add("venue", say("The venue has changed."));
+    add("time", msg("The time has changed."));
+    add("venue", msg("The venue has changed."));
     if (shows_price)
-        add("price", now.prices.empty() ? say("The sale has ended.") : say("The price has changed."));
+        add("price", now.prices.empty() ? msg("The sale has ended.") : msg("The price has changed."));
     return out;
 }
 

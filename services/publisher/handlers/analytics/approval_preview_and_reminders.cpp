@@ -19,18 +19,18 @@ nlohmann::json preview_json(
     db::transaction& tx, const context& ctx, const post& post, const std::string& language)
 {
     const auto review = check_post_facts_and_texts(tx, post);
-    const auto to = load_post_targets(tx, post.post_id);
+    const auto targets = load_post_targets(tx, post.post_id);
     const texts::localizer tr(ctx.pages.translations(), {language, post.time_zone});
     const auto sentences = [&](const std::vector<text_finding>& findings) {
         auto out = nlohmann::json::array();
-        for (const auto& one : findings)
-            out.push_back(texts::translate(tr, one.sentence));
+        for (const auto& finding : findings)
+            out.push_back(texts::translate(tr, finding.sentence));
         return out;
     };
     nlohmann::json out{{"title", post.subject_title}, {"state", site::json_of(post.state)},
         {"is_published", is_published(tx, post.post_id)}, {"hold_reason", site::json_of(post.hold_reason)},
         {"revision", post.revision}, {"facts_digest", site::json_or_null(review.facts_digest)},
-        {"send_at", site::json_of(post.send_at)}, {"poster_url", nullptr}, {"channels", to.titles},
+        {"send_at", site::json_of(post.send_at)}, {"poster_url", nullptr}, {"channels", targets.titles},
         {"link", nullptr},
         {"button", post_button_label(ctx.pages.translations(), post.locale, post.subject_kind)},
         {"texts", nlohmann::json::array()}};
@@ -40,7 +40,8 @@ nlohmann::json preview_json(
         out["poster_url"] =
             poster_url(ctx.settings.site_url, post.post_id, post.revision, *review.current) +
             (post.state == post_state::draft ? "?token=" + poster_access_token(ctx, post) : "");
-    const auto link = ctx.settings.site_url + (to.code.empty() ? review.current->path : "/p/" + to.code);
+    const auto link =
+        ctx.settings.site_url + (targets.code.empty() ? review.current->path : "/p/" + targets.code);
     out["link"] = link;
     for (std::size_t i = 0; i < post.texts.size(); ++i)
         out["texts"].push_back(
@@ -51,14 +52,15 @@ nlohmann::json preview_json(
     return out;
 }
 
-async::task<http::response> get_preview_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> get_preview_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto post_id = site::path_uuid(request, "id");
     site::query_reader query(request);
-    const auto language = site::response_language(request, query.language(), who.language);
+    const auto language = site::response_language(request, query.language(), viewer.language);
     query.reject_unread_fields();
     const auto preview = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return preview_json(tx, ctx, load_visible_post(tx, who, post_id), language);
+        return preview_json(tx, ctx, load_visible_post(tx, viewer, post_id), language);
     });
     co_return http::response::json(200, preview);
 }

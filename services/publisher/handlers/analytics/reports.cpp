@@ -18,7 +18,7 @@
 namespace coursegate::publisher {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int analytics_page_size = 50;
 
@@ -40,10 +40,10 @@ int parse_days_param(site::query_reader& query)
     return static_cast<int>(site::validate_number(query.text("days").value_or("30"), "days", 1, 3650));
 }
 
-async::task<std::vector<post_stats>> load_analytics(const context& ctx, const visitor& who, int days)
+async::task<std::vector<post_stats>> load_analytics(const context& ctx, const visitor& viewer, int days)
 {
     co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return list_post_stats(tx, site::rights_of(who).viewable_courses(), days);
+        return list_post_stats(tx, site::rights_of(viewer).viewable_courses(), days);
     });
 }
 
@@ -60,41 +60,41 @@ std::string format_revenue(const site::page_translator& tr, const conversion_sta
 
 std::string format_paid_orders(const site::page_translator& tr, const conversion_stats& stats)
 {
-    return tr.plural(say("{n} paid order"), say("{n} paid orders"), stats.orders);
+    return tr.plural(msg("{n} paid order"), msg("{n} paid orders"), stats.orders);
 }
 
 nlohmann::json conversion_stats_data(const site::page_translator& tr, const conversion_stats& stats)
 {
     auto orders = format_paid_orders(tr, stats);
     if (stats.registrations > 0)
-        orders = tr.plural(say("{n} free registration"), say("{n} free registrations"), stats.registrations) +
+        orders = tr.plural(msg("{n} free registration"), msg("{n} free registrations"), stats.registrations) +
                  " · " + orders;
-    return {{"clicks", tr.plural(say("{n} click"), say("{n} clicks"), stats.clicks)}, {"orders", orders},
+    return {{"clicks", tr.plural(msg("{n} click"), msg("{n} clicks"), stats.clicks)}, {"orders", orders},
         {"money", format_revenue(tr, stats)}};
 }
 
 nlohmann::json metrics_data(const site::page_translator& tr, const conversion_stats& stats,
-    const std::optional<conversion_stats>& later = {})
+    const std::optional<conversion_stats>& later_purchases = {})
 {
-    const auto revenue = [&](const conversion_stats& of) {
-        return of.money.empty() ? "0" : format_revenue(tr, of);
+    const auto revenue = [&](const conversion_stats& conversions) {
+        return conversions.money.empty() ? "0" : format_revenue(tr, conversions);
     };
-    auto out = nlohmann::json::array({site::metric_json(tr.text(say("Clicks")), tr.number(stats.clicks))});
+    auto out = nlohmann::json::array({site::metric_json(tr.text(msg("Clicks")), tr.number(stats.clicks))});
     if (stats.registrations > 0)
-        out.push_back(site::metric_json(tr.text(say("Free registrations")), tr.number(stats.registrations)));
-    out.push_back(site::metric_json(tr.text(say("Paid orders")), tr.number(stats.orders)));
-    out.push_back(site::metric_json(tr.text(say("Revenue")), revenue(stats)));
-    if (later)
-        out.push_back(site::metric_json(
-            tr.text(say("Bought after registering")), revenue(*later), format_paid_orders(tr, *later)));
+        out.push_back(site::metric_json(tr.text(msg("Free registrations")), tr.number(stats.registrations)));
+    out.push_back(site::metric_json(tr.text(msg("Paid orders")), tr.number(stats.orders)));
+    out.push_back(site::metric_json(tr.text(msg("Revenue")), revenue(stats)));
+    if (later_purchases)
+        out.push_back(site::metric_json(tr.text(msg("Bought after registering")), revenue(*later_purchases),
+            format_paid_orders(tr, *later_purchases)));
     return out;
 }
 
 std::string link_label(const site::page_translator& tr, const link_stats& link)
 {
     return !link.channel.empty()      ? link.channel
-           : link.channel_id          ? tr.text(say("Disconnected channel"))
-           : link.platform == "other" ? tr.text(say("Other platforms"))
+           : link.channel_id          ? tr.text(msg("Disconnected channel"))
+           : link.platform == "other" ? tr.text(msg("Other platforms"))
            : link.platform == "max"   ? "MAX"
                                       : "VK";
 }
@@ -102,8 +102,8 @@ std::string link_label(const site::page_translator& tr, const link_stats& link)
 std::string format_ab_test_result(const site::page_translator& tr, std::optional<int> verdict)
 {
     return !verdict        ? ""
-           : *verdict == 0 ? tr.text(say("Not enough data to tell which variant converts better."))
-                           : tr.text(say("Variant {number} has the higher conversion rate."),
+           : *verdict == 0 ? tr.text(msg("Not enough data to tell which variant converts better."))
+                           : tr.text(msg("Variant {number} has the higher conversion rate."),
                                  {{"number", std::to_string(*verdict)}});
 }
 
@@ -120,20 +120,20 @@ nlohmann::json variant_comparison_data(const site::page_translator& tr, const po
     auto out = nlohmann::json::array();
     for (const auto& [number, variant_stats] : stats.by_variant) {
         const auto range = confidence_interval(variant_stats.as_conversion());
-        auto one = conversion_stats_data(tr, variant_stats);
-        one.update({{"number", number}, {"has_clicks", variant_stats.clicks > 0},
+        auto item = conversion_stats_data(tr, variant_stats);
+        item.update({{"number", number}, {"has_clicks", variant_stats.clicks > 0},
             {"low", format_percent(tr, std::floor(range.low * 1000))},
             {"high", format_percent(tr, std::ceil(range.high * 1000))}});
-        out.push_back(std::move(one));
+        out.push_back(std::move(item));
     }
     return out;
 }
 
-nlohmann::json channel_stats_data(const site::page_translator& tr, const std::vector<post_stats>& all)
+nlohmann::json channel_stats_data(const site::page_translator& tr, const std::vector<post_stats>& posts)
 {
     std::map<std::pair<std::string, std::optional<base::uuid>>, conversion_stats>
         sums; // two channels may have one title
-    for (const auto& r : all)
+    for (const auto& r : posts)
         for (const auto& l : r.links)
             sums[{link_label(tr, l), l.channel_id}] += l.totals;
     auto out = nlohmann::json::array();
@@ -144,61 +144,61 @@ nlohmann::json channel_stats_data(const site::page_translator& tr, const std::ve
     return out;
 }
 
-async::task<http::response> analytics_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> analytics_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const int days = parse_days_param(query);
     const int skipped = query.offset();
     query.reject_unread_fields();
-    const auto all = co_await load_analytics(ctx, who, days);
-    const site::page_translator tr(ctx.pages, who);
+    const auto all_stats = co_await load_analytics(ctx, viewer, days);
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"tab", {{"results", true}}}, {"days", days},
-        {"periods", site::period_options_json(tr, days, "/admin/posts/results")}, {"has_posts", !all.empty()},
-        {"channels", channel_stats_data(tr, all)},
-        {"may_export", site::rights_of(who, site::right::exports).is_staff()}};
+        {"periods", site::period_options_json(tr, days, "/admin/posts/results")},
+        {"has_posts", !all_stats.empty()}, {"channels", channel_stats_data(tr, all_stats)},
+        {"may_export", site::rights_of(viewer, site::right::exports).is_staff()}};
     conversion_stats sum;
-    for (int ordinal = 0; const auto& stats : all) {
+    for (int ordinal = 0; const auto& stats : all_stats) {
         sum += stats.totals;
         if (++ordinal > skipped + analytics_page_size)
             data["older"] = skipped + analytics_page_size;
         else if (ordinal > skipped) {
-            auto one = conversion_stats_data(tr, stats.totals);
-            one.update({{"post_id", base::to_string(stats.post_id)}, {"name", stats.title},
+            auto item = conversion_stats_data(tr, stats.totals);
+            item.update({{"post_id", base::to_string(stats.post_id)}, {"name", stats.title},
                 {"when", tr.format_time(stats.send_at)},
                 {"verdict", format_ab_test_result(tr, ab_test_winner(stats))}});
             if (ab_test_winner(stats))
                 data["verdict"] = true; // for the note about audiences
-            data["posts"].push_back(std::move(one));
+            data["posts"].push_back(std::move(item));
         }
     }
     data["metrics"] = metrics_data(tr, sum);
-    auto part = ctx.pages.render_content("analytics", data, reader_of(who));
+    auto part = ctx.pages.render_content("analytics", data, reader_of(viewer));
     part.is_wide = true;
     co_return to_response(part);
 }
 
 // A line for each link and currency. The counts appear in a link's first line only, so that each column adds
 // up.
-async::task<http::response> analytics_csv(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> analytics_csv(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const int days = parse_days_param(query);
     query.reject_unread_fields();
-    auto list_reader = who;
+    auto list_reader = viewer;
     list_reader.route_needs = site::right::sales;
-    const auto all = co_await load_analytics(ctx, list_reader, days);
+    const auto all_stats = co_await load_analytics(ctx, list_reader, days);
     std::set<std::int64_t> courses;
-    for (const auto& r : all)
+    for (const auto& r : all_stats)
         courses.insert(r.course_id);
-    site::require_can_export(who, site::right::sales, courses);
-    const site::page_translator tr(ctx.pages, who);
-    const site::csv_writer csv(who.language);
+    site::require_can_export(viewer, site::right::sales, courses);
+    const site::page_translator tr(ctx.pages, viewer);
+    const site::csv_writer csv(viewer.language);
     std::vector<std::string> headings;
-    for (const auto heading : {say("Post ID"), say("Title"), say("Time"), say("Channel"), say("Text variant"),
-             say("Clicks"), say("Orders"), say("Currency"), say("Amount"), say("Free registrations")})
+    for (const auto heading : {msg("Post ID"), msg("Title"), msg("Time"), msg("Channel"), msg("Text variant"),
+             msg("Clicks"), msg("Orders"), msg("Currency"), msg("Amount"), msg("Free registrations")})
         headings.push_back(tr.text(heading));
     auto out = csv.format_row(headings);
-    for (const auto& r : all) {
+    for (const auto& r : all_stats) {
         for (const auto& link : r.links) {
             std::vector<std::string> cells{base::to_string(r.post_id), r.title, base::to_iso8601(r.send_at),
                 link_label(tr, link), std::to_string(link.text_variant_number),
@@ -209,7 +209,7 @@ async::task<http::response> analytics_csv(const context& ctx, http::request& req
             for (const auto& [currency, parts] : link.totals.money) {
                 cells[7] = currency;
                 cells[8] = base::to_decimal_string(to_money(currency, parts));
-                if (who.language != "en")
+                if (viewer.language != "en")
                     std::ranges::replace(cells[8], '.', ',');
                 out += csv.format_row(cells);
                 cells[5] = cells[6] = cells[9] = "";
@@ -251,31 +251,32 @@ nlohmann::json post_stats_json(const post_stats& stats)
 }
 
 async::task<http::response> list_analytics_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const int days = parse_days_param(query);
     const int skipped = query.offset();
     const int limit = query.limit(analytics_page_size, 500);
     query.reject_unread_fields();
-    auto all = co_await load_analytics(ctx, who, days);
-    all.erase(all.begin(), all.begin() + std::min<std::ptrdiff_t>(skipped, std::ssize(all)));
-    all.resize(std::min(all.size(), static_cast<std::size_t>(limit) + 1));
+    auto all_stats = co_await load_analytics(ctx, viewer, days);
+    all_stats.erase(
+        all_stats.begin(), all_stats.begin() + std::min<std::ptrdiff_t>(skipped, std::ssize(all_stats)));
+    all_stats.resize(std::min(all_stats.size(), static_cast<std::size_t>(limit) + 1));
     const auto cursor = [&](const post_stats&) { return std::to_string(skipped + limit); };
     co_return http::response::json(
-        200, site::list_response("results", std::move(all), limit, post_stats_json, cursor));
+        200, site::list_response("results", std::move(all_stats), limit, post_stats_json, cursor));
 }
 
 async::task<http::response> get_analytics_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto post_id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
     const auto response_body = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        load_visible_post(tx, who, post_id);
-        auto found = find_post_stats(tx, post_id).value_or(post_stats{});
-        found.post_id = post_id;
-        auto out = post_stats_json(found);
+        load_visible_post(tx, viewer, post_id);
+        auto stats = find_post_stats(tx, post_id).value_or(post_stats{});
+        stats.post_id = post_id;
+        auto out = post_stats_json(stats);
         out["hours"] = site::json_of(clicks_by_hour(tx, post_id));
         return out;
     });
@@ -285,20 +286,21 @@ async::task<http::response> get_analytics_route(
 } // namespace
 
 void add_analytics_data(
-    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const post& post, const visitor& viewer, nlohmann::json& data)
 {
-    data["copies"] = exports_data(tx, ctx, post, who);
+    data["copies"] = exports_data(tx, ctx, post, viewer);
     const auto stats = find_post_stats(tx, post.post_id);
     if (!stats)
         return;
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto verdict = ab_test_winner(*stats);
     auto& out = data["brought"];
-    const auto later =
-        load_later_purchases(tx, post.post_id, site::rights_of(who, site::right::sales).viewable_courses());
-    out = {{"metrics", metrics_data(tr, stats->totals, later)},
-        {"event_path", later ? "/admin/events/" + post.subject_id : ""}, {"has_two", post.texts.size() > 1},
-        {"verdict", format_ab_test_result(tr, verdict)}, {"compared", variant_comparison_data(tr, *stats)}};
+    const auto later_purchases = load_later_purchases(
+        tx, post.post_id, site::rights_of(viewer, site::right::sales).viewable_courses());
+    out = {{"metrics", metrics_data(tr, stats->totals, later_purchases)},
+        {"event_path", later_purchases ? "/admin/events/" + post.subject_id : ""},
+        {"has_two", post.texts.size() > 1}, {"verdict", format_ab_test_result(tr, verdict)},
+        {"compared", variant_comparison_data(tr, *stats)}};
     for (const auto& l : stats->links) {
         out["links"].push_back(conversion_stats_data(tr, l.totals));
         out["links"].back().update({{"name", link_label(tr, l)}, {"number", l.text_variant_number}});

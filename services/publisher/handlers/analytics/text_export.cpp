@@ -24,9 +24,9 @@ std::optional<post_facts> load_exportable_facts(db::transaction& tx, const post&
 {
     const auto review =
         post.state == post_state::cancelled ? post_review{} : check_post_facts_and_texts(tx, post);
-    const auto is_sound = [](const text_validation& found) { return found.errors.empty(); };
+    const auto is_valid = [](const text_validation& validation) { return validation.errors.empty(); };
     const bool is_offered = review.current && !review.current->is_cancelled;
-    return is_offered && std::ranges::all_of(review.checks, is_sound) ? review.current : std::nullopt;
+    return is_offered && std::ranges::all_of(review.checks, is_valid) ? review.current : std::nullopt;
 }
 
 nlohmann::json exported_text_json(
@@ -44,57 +44,59 @@ nlohmann::json exported_text_json(
 
 // Exporting again returns the same link, with the current facts.
 nlohmann::json export_post_text(db::transaction& tx, const context& ctx, const http::request& request,
-    const visitor& who, const std::string& platform, int text_variant_number)
+    const visitor& viewer, const std::string& platform, int text_variant_number)
 {
-    const auto post = lock_editable_post(tx, who, site::path_uuid(request, "id"));
+    const auto post = lock_editable_post(tx, viewer, site::path_uuid(request, "id"));
     site::validate_one_of(platform, "platform", {"max", "vk", "other"});
     if (static_cast<std::size_t>(text_variant_number) > post.texts.size())
         throw site::invalid("text_variant_number", "Post variant not found.");
     const auto facts = load_exportable_facts(tx, post);
     if (!facts)
         throw site::validation_error("id",
-            texts::say("The post is cancelled, the promoted item is not on sale, or the text has errors."));
+            texts::msg("The post is cancelled, the promoted item is not on sale, or the text has errors."));
     if (add_post_export(tx, post.post_id, platform, text_variant_number))
-        audit_post(tx, who.as_actor(request), "post.link", &post, post);
-    const auto all = list_post_exports(tx, post.post_id);
-    const auto is_it = [&](const post_export& c) {
+        audit_post(tx, viewer.as_actor(request), "post.link", &post, post);
+    const auto exports = list_post_exports(tx, post.post_id);
+    const auto matches = [&](const post_export& c) {
         return c.platform == platform && c.text_variant_number == text_variant_number;
     };
-    return exported_text_json(ctx, post, *facts, *std::ranges::find_if(all, is_it));
+    return exported_text_json(ctx, post, *facts, *std::ranges::find_if(exports, matches));
 }
 
-async::task<http::response> handle_export_form(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_export_form(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
     const auto platform = form.text("platform");
     const auto text_variant_number = static_cast<int>(
         site::validate_number(form.text_or("text_variant_number", "1"), "text_variant_number", 1, 2));
     form.reject_unread_fields();
-    const auto made = co_await ctx.db.transact([&](db::transaction& tx) {
-        return export_post_text(tx, ctx, request, who, platform, text_variant_number);
+    const auto exported = co_await ctx.db.transact([&](db::transaction& tx) {
+        return export_post_text(tx, ctx, request, viewer, platform, text_variant_number);
     });
     co_return http::response::redirect("/admin/posts/" + base::to_string(site::path_uuid(request, "id")) +
-                                       "#copy-" + made.at("code").get<std::string>());
+                                       "#copy-" + exported.at("code").get<std::string>());
 }
 
-async::task<http::response> export_post_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> export_post_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader sent(request);
     const auto platform = sent.text("platform");
     const auto text_variant_number = sent.optional_integer("text_variant_number", 1, 2).value_or(1);
     sent.reject_unread_fields();
-    const auto made = co_await ctx.db.transact([&](db::transaction& tx) {
-        return export_post_text(tx, ctx, request, who, platform, text_variant_number);
+    const auto exported = co_await ctx.db.transact([&](db::transaction& tx) {
+        return export_post_text(tx, ctx, request, viewer, platform, text_variant_number);
     });
-    co_return http::response::json(200, made);
+    co_return http::response::json(200, exported);
 }
 
 } // namespace
 
-nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post& post, const visitor& who)
+nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post& post, const visitor& viewer)
 {
     const auto facts =
-        site::rights_of(who).can_edit(post.course_id) ? load_exportable_facts(tx, post) : std::nullopt;
+        site::rights_of(viewer).can_edit(post.course_id) ? load_exportable_facts(tx, post) : std::nullopt;
     if (!facts)
         return false;
     nlohmann::json out{{"action", post.path() + "/text-exports"}, {"has_two", post.texts.size() > 1},

@@ -37,8 +37,8 @@ async::task<http::response> handle_tracking_link(const context& ctx, http::reque
         try {
             co_await ctx.db.autocommit(count);
         }
-        catch (const std::exception& no) {
-            request.log.warning("could not record click", {{"detail", no.what()}});
+        catch (const std::exception& error) {
+            request.log.warning("could not record click", {{"detail", error.what()}});
         }
     }
     co_return http::response::redirect(page + "from=post-" + code);

@@ -18,28 +18,28 @@ constexpr int max_calls_per_draft = 4;
 constexpr std::chrono::minutes max_retry_delay{5};
 constexpr std::int64_t min_tokens_per_call = 100; // so the budget also bounds calls that fail, and their rows
 
-std::optional<draft_brief> load_draft_brief(db::transaction& tx, const claimed_draft& draft)
+std::optional<draft_input> load_draft_input(db::transaction& tx, const claimed_draft& draft)
 {
     const auto post = draft.post_id ? find_post(tx, *draft.post_id) : std::nullopt;
     const auto facts =
         post ? load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id) : std::nullopt;
     if (!facts || facts->is_cancelled || post->state == post_state::cancelled)
         return std::nullopt;
-    return draft_brief{*facts, post->locale, load_subject_description(tx, *post), draft.prompt};
+    return draft_input{*facts, post->locale, load_subject_description(tx, *post), draft.prompt};
 }
 
 // Retries once if the text fails validation.
 void validate_generated_text(
     const claimed_draft& draft, const model_response& api_response, const post_facts& facts, call_result& out)
 {
-    const auto read =
+    const auto parsed =
         parse_model_text(api_response.content, api_response.outcome == model_response::truncated, facts);
-    if (read.error.empty())
-        out.text = read.text;
+    if (parsed.error.empty())
+        out.text = parsed.text;
     else if (draft.validation_feedback)
         out.failure = "rules";
     else {
-        out.validation_feedback = read.error;
+        out.validation_feedback = parsed.error;
         out.rejected_answer = api_response.content.empty() ? "{}" : api_response.content;
         std::erase(*out.rejected_answer, '\0');
     }
@@ -102,7 +102,7 @@ async::task<void> draft_generator::run_worker()
     if (workers_ >= max_model_workers)
         co_return;
     ++workers_;
-    const std::unique_ptr<int, void (*)(int*)> counted(&workers_, [](int* n) { --*n; });
+    const std::unique_ptr<int, void (*)(int*)> worker_count_guard(&workers_, [](int* n) { --*n; });
     auto claim = [](db::transaction& tx) {
         return claim_draft(tx, model_timeout + std::chrono::seconds(30));
     };
@@ -117,28 +117,28 @@ async::task<void> draft_generator::run_worker()
 
 async::task<void> draft_generator::generate_draft(claimed_draft draft)
 {
-    const auto brief =
-        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_draft_brief(tx, draft); });
+    const auto input =
+        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_draft_input(tx, draft); });
     const auto& models = ctx.settings.models;
     model_response api_response; // lost
-    if (brief && !draft.was_lost && draft.kind == "text") {
-        const auto instructions = system_prompt(brief->locale);
-        std::vector<std::string> conversation{build_text_prompt(*brief)};
+    if (input && !draft.was_lost && draft.kind == "text") {
+        const auto instructions = system_prompt(input->locale);
+        std::vector<std::string> conversation{build_text_prompt(*input)};
         if (draft.validation_feedback)
             conversation.insert(conversation.end(),
                 {*draft.rejected_answer,
                     "Rewrite the post and fix these errors:\n" + *draft.validation_feedback});
         api_response = co_await generate_text(web_, models.text, instructions, conversation);
     }
-    else if (brief && !draft.was_lost) {
-        const auto request = build_image_prompt(*brief);
+    else if (input && !draft.was_lost) {
+        const auto request = build_image_prompt(*input);
         api_response = co_await generate_image(web_, models.image, request);
     }
 
     call_result result{.tokens = min_tokens_per_call, .failure = "gone"};
     const auto outcome = co_await ctx.db.transact([&](db::transaction& tx) {
-        if (brief)
-            result = process_model_response(draft, api_response, brief->subject);
+        if (input)
+            result = process_model_response(draft, api_response, input->subject);
         return save_draft_result(tx, draft, result, models.tokens_a_day);
     });
     if (!outcome)

@@ -19,9 +19,9 @@
 namespace coursegate::publisher {
 namespace {
 
-bool accepts_drafts(db::transaction& tx, const post& post, const visitor& who)
+bool accepts_drafts(db::transaction& tx, const post& post, const visitor& viewer)
 {
-    return site::rights_of(who).can_edit(post.course_id) && post.state != post_state::cancelled &&
+    return site::rights_of(viewer).can_edit(post.course_id) && post.state != post_state::cancelled &&
            post.state != post_state::done && !is_published(tx, post.post_id);
 }
 
@@ -33,113 +33,120 @@ site::request_error draft_request_error(
     return out;
 }
 
-post lock_post_for_drafts(db::transaction& tx, const visitor& who, const http::request& request)
+post lock_post_for_drafts(db::transaction& tx, const visitor& viewer, const http::request& request)
 {
-    auto post = lock_editable_post(tx, who, site::path_uuid(request, "id"));
-    if (!accepts_drafts(tx, post, who))
+    auto post = lock_editable_post(tx, viewer, site::path_uuid(request, "id"));
+    if (!accepts_drafts(tx, post, viewer))
         throw draft_request_error(site::error_kind::conflict, "post_closed",
-            texts::say("AI drafts are not available for published or cancelled posts."), "id");
+            texts::msg("AI drafts are not available for published or cancelled posts."), "id");
     return post;
 }
 
-draft request_draft(db::transaction& tx, const context& ctx, const visitor& who, const http::request& request,
-    const std::string& kind, const std::string& prompt)
+draft request_draft(db::transaction& tx, const context& ctx, const visitor& viewer,
+    const http::request& request, const std::string& kind, const std::string& prompt)
 {
-    const auto post = lock_post_for_drafts(tx, who, request);
+    const auto post = lock_post_for_drafts(tx, viewer, request);
     const auto& models = ctx.settings.models;
     site::validate_one_of(kind, "kind", {"text", "picture"});
     if ((kind == "text" ? models.text : models.image).url.empty())
         throw site::not_found("No AI model of this type is configured.", "kind");
-    return enqueue_draft(tx, who, who.as_actor(request), post, kind,
+    return enqueue_draft(tx, viewer, viewer.as_actor(request), post, kind,
         site::validate_form_line(prompt, "prompt", 500), models.tokens_a_day);
 }
 
 // `revision` is the one that the person has seen, so a draft never replaces a change that the person does not know of.
-post apply_draft(db::transaction& tx, const visitor& who, const http::request& request, std::int64_t revision,
-    int text_variant_number)
+post apply_draft(db::transaction& tx, const visitor& viewer, const http::request& request,
+    std::int64_t revision, int text_variant_number)
 {
-    const auto post = lock_post_for_drafts(tx, who, request);
-    const auto taken = load_draft(tx, post.post_id, site::path_uuid(request, "draft_id"));
-    if (taken.state != draft_state::ready)
+    const auto post = lock_post_for_drafts(tx, viewer, request);
+    const auto selected_draft = load_draft(tx, post.post_id, site::path_uuid(request, "draft_id"));
+    if (selected_draft.state != draft_state::ready)
         throw site::invalid("draft_id", "This draft is not ready.");
     if (revision != post.revision)
         throw draft_request_error(site::error_kind::outdated, site::slug::outdated,
-            texts::say("The post has changed. Review it before you apply a draft."), "revision");
-    if (taken.text)
-        return apply_generated_text(tx, who.as_actor(request), post, text_variant_number, *taken.text);
-    store_background_image(tx, post.post_id, load_draft_image(tx, post.post_id, taken.draft_id), true);
-    auto changed = *find_post(tx, post.post_id);
-    audit_post(tx, who.as_actor(request), "post.take_picture", &post, changed);
-    return changed;
+            texts::msg("The post has changed. Review it before you apply a draft."), "revision");
+    if (selected_draft.text)
+        return apply_generated_text(
+            tx, viewer.as_actor(request), post, text_variant_number, *selected_draft.text);
+    store_background_image(
+        tx, post.post_id, load_draft_image(tx, post.post_id, selected_draft.draft_id), true);
+    auto updated_post = *find_post(tx, post.post_id);
+    audit_post(tx, viewer.as_actor(request), "post.take_picture", &post, updated_post);
+    return updated_post;
 }
 
-nlohmann::json drafts_page_data(db::transaction& tx, const context& ctx, const visitor& who, const post& post)
+nlohmann::json drafts_page_data(
+    db::transaction& tx, const context& ctx, const visitor& viewer, const post& post)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto facts = load_post_facts(tx, post.subject_kind, post.subject_id, post.course_id);
-    const auto all = list_drafts(tx, post.post_id);
-    const bool is_working = std::ranges::any_of(all, &draft::is_pending);
+    const auto drafts = list_drafts(tx, post.post_id);
+    const bool is_working = std::ranges::any_of(drafts, &draft::is_pending);
     nlohmann::json data{{"post_path", post.path()}, {"post_locale", post.locale},
         {"revision", std::to_string(post.revision)}, {"is_approved", post.state != post_state::draft},
-        {"may_take", accepts_drafts(tx, post, who)}, {"is_working", is_working},
-        {"prompt", all.empty() ? "" : all.front().prompt}};
-    add_drafts_data(tx, ctx, post, who, data);
+        {"may_take", accepts_drafts(tx, post, viewer)}, {"is_working", is_working},
+        {"prompt", drafts.empty() ? "" : drafts.front().prompt}};
+    add_drafts_data(tx, ctx, post, viewer, data);
     if (is_working)
         data.erase("drafting"); // the page reloads itself, which would lose a typed prompt
-    for (const auto& one : all) {
-        auto shown = one.text.value_or("");
+    for (const auto& draft : drafts) {
+        auto display_text = draft.text.value_or("");
         if (facts)
-            shown = render_post_text(shown, *facts, post.locale, ctx.settings.site_url + facts->path).plain;
-        data["drafts"].push_back({{"draft_id", base::to_string(one.draft_id)}, {"asked", one.prompt},
-            {"when", tr.format_time(one.requested_at)}, {"is_picture", one.kind == "picture"},
-            {"is_open", one.is_pending()},
-            {"is_repeated", one.calls > (one.state == draft_state::running ? 1 : 0)},
-            {"is_ready", one.state == draft_state::ready}, {"failed_" + one.failure.value_or("not"), true},
-            {"shown", shown}, {"is_first", &one == &all.front()}});
+            display_text =
+                render_post_text(display_text, *facts, post.locale, ctx.settings.site_url + facts->path)
+                    .plain;
+        data["drafts"].push_back({{"draft_id", base::to_string(draft.draft_id)}, {"asked", draft.prompt},
+            {"when", tr.format_time(draft.requested_at)}, {"is_picture", draft.kind == "picture"},
+            {"is_open", draft.is_pending()},
+            {"is_repeated", draft.calls > (draft.state == draft_state::running ? 1 : 0)},
+            {"is_ready", draft.state == draft_state::ready},
+            {"failed_" + draft.failure.value_or("not"), true}, {"shown", display_text},
+            {"is_first", &draft == &drafts.front()}});
     }
     return data;
 }
 
 async::task<http::response> render_drafts_page(const context& ctx, const http::request& request,
-    const visitor& who, std::string error, std::string prompt)
+    const visitor& viewer, std::string error, std::string prompt)
 {
     auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return drafts_page_data(tx, ctx, who, load_visible_post(tx, who, site::path_uuid(request, "id")));
+        return drafts_page_data(
+            tx, ctx, viewer, load_visible_post(tx, viewer, site::path_uuid(request, "id")));
     });
     data["error"] = error;
     if (!prompt.empty())
         data["prompt"] = prompt;
-    auto part = ctx.pages.render_content("drafts", data, reader_of(who));
+    auto part = ctx.pages.render_content("drafts", data, reader_of(viewer));
     part.is_wide = true;
     if (data["is_working"])
         part.scripts = {ctx.pages.asset_path("drafts.js")};
     co_return to_response(part, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> drafts_page(draft_generator& model, http::request& request, const visitor& who)
+async::task<http::response> drafts_page(draft_generator& model, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    return render_drafts_page(model.ctx, request, who, "", "");
+    return render_drafts_page(model.ctx, request, viewer, "", "");
 }
 
 async::task<http::response> handle_prompt_form(
-    draft_generator& model, http::request& request, const visitor& who)
+    draft_generator& model, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
     const auto kind = form.text_or("kind", "text");
     const auto prompt = form.text("prompt");
     form.reject_unread_fields();
-    const auto error = co_await site::catch_form_error_text(model.ctx.pages, who,
+    const auto error = co_await site::catch_form_error_text(model.ctx.pages, viewer,
         model.ctx.db.transact(
-            [&](db::transaction& tx) { request_draft(tx, model.ctx, who, request, kind, prompt); }));
+            [&](db::transaction& tx) { request_draft(tx, model.ctx, viewer, request, kind, prompt); }));
     if (!error.empty())
-        co_return co_await render_drafts_page(model.ctx, request, who, error, prompt);
+        co_return co_await render_drafts_page(model.ctx, request, viewer, error, prompt);
     model.wake();
     co_return http::response::redirect(request.path);
 }
 
 async::task<http::response> handle_apply_draft_form(
-    draft_generator& model, http::request& request, const visitor& who)
+    draft_generator& model, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
     const auto revision = form.id("revision");
@@ -147,64 +154,64 @@ async::task<http::response> handle_apply_draft_form(
     form.reject_unread_fields();
     std::string path;
     const auto error = co_await site::catch_form_error_text(
-        model.ctx.pages, who, model.ctx.db.transact([&](db::transaction& tx) {
-            path = apply_draft(tx, who, request, revision, text_variant_number).path();
+        model.ctx.pages, viewer, model.ctx.db.transact([&](db::transaction& tx) {
+            path = apply_draft(tx, viewer, request, revision, text_variant_number).path();
         }));
     if (!error.empty())
-        co_return co_await render_drafts_page(model.ctx, request, who, error, "");
+        co_return co_await render_drafts_page(model.ctx, request, viewer, error, "");
     co_return http::response::redirect(path);
 }
 
 async::task<http::response> draft_image_route(
-    draft_generator& model, http::request& request, const visitor& who)
+    draft_generator& model, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     co_return http::response::text(200, co_await model.ctx.db.snapshot([&](db::transaction& tx) {
-        const auto p = load_visible_post(tx, who, site::path_uuid(request, "id"));
+        const auto p = load_visible_post(tx, viewer, site::path_uuid(request, "id"));
         return load_draft_image(tx, p.post_id, site::path_uuid(request, "draft_id"));
     }),
         "image/jpeg");
 }
 
 async::task<http::response> list_drafts_route(
-    draft_generator& model, http::request& request, const visitor& who)
+    draft_generator& model, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await model.ctx.db.snapshot([&](db::transaction& tx) {
-        const auto p = load_visible_post(tx, who, site::path_uuid(request, "id"));
+        const auto p = load_visible_post(tx, viewer, site::path_uuid(request, "id"));
         return nlohmann::json{{"drafts", site::json_of(list_drafts(tx, p.post_id))}};
     }));
 }
 
 async::task<http::response> request_draft_route(
-    draft_generator& model, http::request& request, const visitor& who)
+    draft_generator& model, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto kind = body.optional_text("kind").value_or("text");
     const auto prompt = body.optional_text("prompt").value_or("");
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     auto resp =
         co_await site::idempotent_write(model.ctx.db, model.ctx.keys, request, by, [&](db::transaction& tx) {
             return site::json_response(
-                202, site::json_of(request_draft(tx, model.ctx, who, request, kind, prompt)));
+                202, site::json_of(request_draft(tx, model.ctx, viewer, request, kind, prompt)));
         });
     model.wake();
     co_return resp;
 }
 
 async::task<http::response> apply_draft_route(
-    draft_generator& model, http::request& request, const visitor& who)
+    draft_generator& model, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto revision = body.integer("revision");
     const auto text_variant_number = body.optional_integer("text_variant_number", 1, 2).value_or(1);
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(
         model.ctx.db, model.ctx.keys, request, by, [&](db::transaction& tx) {
-            return site::json_response(
-                200, {{"revision", apply_draft(tx, who, request, revision, text_variant_number).revision}});
+            return site::json_response(200,
+                {{"revision", apply_draft(tx, viewer, request, revision, text_variant_number).revision}});
         });
 }
 
@@ -217,11 +224,11 @@ async::task<void> wake_generator(draft_generator& model)
 } // namespace
 
 void add_drafts_data(
-    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const post& post, const visitor& viewer, nlohmann::json& data)
 {
     const auto& models = ctx.settings.models;
     data["drafts_path"] = post.path() + "/drafts";
-    if (!models.text.url.empty() && accepts_drafts(tx, post, who))
+    if (!models.text.url.empty() && accepts_drafts(tx, post, viewer))
         data["drafting"] = {{"draws_pictures", !models.image.url.empty()},
             {"has_drafts", !list_drafts(tx, post.post_id).empty()}};
 }
@@ -231,8 +238,9 @@ void register_drafts(wiring& wiring)
     // The routes own the generator, so its HTTP client ends before the daemon's event loop does.
     const auto model = std::make_shared<draft_generator>(wiring.daemon, wiring.ctx);
     const auto by = [&](auto* handler) -> site::route_handler {
-        return [model, handler](
-                   http::request& request, const visitor& who) { return handler(*model, request, who); };
+        return [model, handler](http::request& request, const visitor& viewer) {
+            return handler(*model, request, viewer);
+        };
     };
     wiring.add({{"GET", "/admin/posts/{id}/drafts", by(drafts_page)},
         {"POST", "/admin/posts/{id}/drafts", by(handle_prompt_form)},

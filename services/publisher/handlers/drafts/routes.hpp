@@ -12,6 +12,6 @@ void register_drafts(wiring& wiring);
 
 // The data of post_drafts.part.html.
 void add_drafts_data(
-    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data);
+    db::transaction& tx, const context& ctx, const post& post, const visitor& viewer, nlohmann::json& data);
 
 } // namespace coursegate::publisher

@@ -15,7 +15,7 @@
 namespace coursegate::publisher {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int calendar_days = 35;
 
@@ -38,7 +38,7 @@ nlohmann::json calendar_day_data(db::transaction& tx, const site::page_translato
     const course_list& courses, std::chrono::sys_days day, int limit)
 {
     static constexpr std::array weekdays{
-        say("Sun"), say("Mon"), say("Tue"), say("Wed"), say("Thu"), say("Fri"), say("Sat")};
+        msg("Sun"), msg("Mon"), msg("Tue"), msg("Wed"), msg("Thu"), msg("Fri"), msg("Sat")};
     const auto date = format_date(day);
     const auto span = site::parse_day_range(date, tr.seen_by).value();
     const auto name = tr.format_day(span.from);
@@ -46,20 +46,21 @@ nlohmann::json calendar_day_data(db::transaction& tx, const site::page_translato
         {"is_today", span.from <= tr.now() && tr.now() < span.to},
         {"day_name", tr.text(weekdays.at(std::chrono::weekday(day).c_encoding())) + ", " +
                          name.substr(0, name.find(date.substr(0, 4)))}};
-    const auto found = list_posts(tx, courses, {span.from, span.to, {}, limit});
-    for (const auto& e : found)
+    const auto entries = list_posts(tx, courses, {span.from, span.to, {}, limit});
+    for (const auto& e : entries)
         out["posts"].push_back(calendar_entry_data(tr, e));
-    out["has_posts"] = !found.empty();
-    if (std::ssize(found) == limit)
-        if (const auto further = count_posts(tx, courses, span.from, span.to) - limit; further > 0)
-            out["further"] = tr.number(further);
+    out["has_posts"] = !entries.empty();
+    if (std::ssize(entries) == limit)
+        if (const auto omitted_count = count_posts(tx, courses, span.from, span.to) - limit;
+            omitted_count > 0)
+            out["further"] = tr.number(omitted_count);
     return out;
 }
 
 // `from` names a day of the first week; `day` shows that day alone.
-async::task<http::response> calendar_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> calendar_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto one_day = request.query.get("day");
     const std::string field = one_day ? "day" : "from";
     auto first = parse_date_field(
@@ -67,23 +68,23 @@ async::task<http::response> calendar_page(const context& ctx, http::request& req
     if (!one_day)
         first -= std::chrono::weekday(first) - std::chrono::Monday;
     const std::chrono::days length(one_day ? 1 : calendar_days);
-    const texts::localizer dates(ctx.pages.translations(), {who.language, "UTC"});
+    const texts::localizer dates(ctx.pages.translations(), {viewer.language, "UTC"});
     auto part = ctx.pages.render_content("posts", co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto may = site::rights_of(who);
-        const auto courses = may.viewable_courses();
-        nlohmann::json data{{"tab", {{"calendar", true}}}, {"may_add", may.can_edit_any()},
+        const auto rights = site::rights_of(viewer);
+        const auto courses = rights.viewable_courses();
+        nlohmann::json data{{"tab", {{"calendar", true}}}, {"may_add", rights.can_edit_any()},
             {"is_one_day", one_day.has_value()},
             {"has_channels", !list_channel_choices(tx, courses, {}).empty()},
-            {"zone", site::format_time_zone(tr, who.time_zone, tr.now())},
+            {"zone", site::format_time_zone(tr, viewer.time_zone, tr.now())},
             {"span",
                 dates.format_day(first) + (one_day ? "" : " – " + dates.format_last_day(first + length))},
             {"earlier", field + "=" + format_date(first - length)},
             {"later", field + "=" + format_date(first + length)}};
         // Forgotten drafts would push the new ones out of the list. They stay in the calendar.
-        const post_filter held{{}, {}, post_state::held, 10};
+        const post_filter held_posts{{}, {}, post_state::held, 10};
         const post_filter drafts{tr.now() - std::chrono::days(7), {}, post_state::draft, 10};
-        for (const auto& only : {held, drafts})
-            for (const auto& e : list_posts(tx, courses, only))
+        for (const auto& filter : {held_posts, drafts})
+            for (const auto& e : list_posts(tx, courses, filter))
                 data["waiting"].push_back(calendar_entry_data(tr, e));
         data["has_waiting"] = data.contains("waiting");
         data["has_calendar"] = data["has_channels"] == true || !list_posts(tx, courses, {.limit = 1}).empty();
@@ -108,33 +109,33 @@ badge badge_of(post_status status)
 {
     switch (status) {
     case post_status::draft:
-        return {say("Draft"), ""};
+        return {msg("Draft"), ""};
     case post_status::held:
-        return {say("Needs reapproval"), "moving"};
+        return {msg("Needs reapproval"), "moving"};
     case post_status::approved:
-        return {say("Scheduled"), "open"};
+        return {msg("Scheduled"), "open"};
     case post_status::sent:
-        return {say("Published"), "open"};
+        return {msg("Published"), "open"};
     case post_status::partly_sent:
-        return {say("Partially published"), "moving"};
+        return {msg("Partially published"), "moving"};
     case post_status::unconfirmed:
-        return {say("Check the channel"), "moving"};
+        return {msg("Check the channel"), "moving"};
     case post_status::unsent:
-        return {say("Not published"), "bad"};
+        return {msg("Not published"), "bad"};
     case post_status::cancelled:
         break;
     }
-    return {say("Post cancelled"), ""};
+    return {msg("Post cancelled"), ""};
 }
 
 } // namespace
 
 nlohmann::json calendar_entry_data(const site::page_translator& tr, const post_entry& entry)
 {
-    const auto shown = badge_of(entry.status);
+    const auto badge = badge_of(entry.status);
     auto out = site::json_of(entry);
-    out["status_name"] = tr.text(shown.label);
-    out["tone"] = shown.tone;
+    out["status_name"] = tr.text(badge.label);
+    out["tone"] = badge.tone;
     out["when"] = tr.format_time(entry.send_at);
     out["clock"] = site::format_date_time(entry.send_at, tr.seen_by).substr(11, 5);
     return out;

@@ -37,9 +37,9 @@ post_form to_post_form(const post_input& stored)
         time.repeat, fields.late_policy, fields.skips_reapproval ? "" : "on", {}, {}, stored.channel_ids};
 }
 
-post_input apply_form_values(post_input onto, const post_form& submitted)
+post_input apply_form_values(post_input input, const post_form& submitted)
 {
-    auto& fields = onto.fields;
+    auto& fields = input.fields;
     if (fields.revision == 0) {
         fields.course_id = site::validate_stepik_id(submitted.course_id, "course_id");
         fields.subject_kind = submitted.subject_kind;
@@ -58,22 +58,22 @@ post_input apply_form_values(post_input onto, const post_form& submitted)
         fields.late_policy =
             submitted.when == "at" ? submitted.late_policy : "send"; // the form hides both for "now"
         fields.skips_reapproval = submitted.when != "at" || submitted.asks_reapproval.empty();
-        onto.channel_ids = submitted.channel_ids;
+        input.channel_ids = submitted.channel_ids;
     }
-    return onto;
+    return input;
 }
 
 std::optional<base::time_point> parse_send_at(const post_form& submitted, const post_input& stored)
 {
     if (submitted.when != "at")
         return std::nullopt;
-    const auto at = site::validate_time_input(submitted.time(), "send_at");
-    if (stored.send_at && at == std::chrono::floor<std::chrono::minutes>(*stored.send_at))
+    const auto time = site::validate_time_input(submitted.time(), "send_at");
+    if (stored.send_at && time == std::chrono::floor<std::chrono::minutes>(*stored.send_at))
         return stored.send_at;
-    if (at + std::chrono::minutes(1) < base::now())
+    if (time + std::chrono::minutes(1) < base::now())
         throw site::validation_error(
-            "send_at", texts::say("This time is in the past. Select a later time or publish the post now."));
-    return at;
+            "send_at", texts::msg("This time is in the past. Select a later time or publish the post now."));
+    return time;
 }
 
 } // namespace coursegate::publisher

@@ -31,9 +31,9 @@ BOOST_DESCRIBE_STRUCT(post_form, (),
 post_form to_post_form(site::form& form);
 post_form to_post_form(const post_input& stored);
 
-// Applies the submitted values to `onto`, except the time; the texts are not validated. Throws `request_error` for
+// Applies the submitted values to `input`, except the time; the texts are not validated. Throws `request_error` for
 // hidden fields that the page has not written.
-post_input apply_form_values(post_input onto, const post_form& submitted);
+post_input apply_form_values(post_input input, const post_form& submitted);
 
 // The time for post_input. Throws `request_error` naming "send_at".
 std::optional<base::time_point> parse_send_at(const post_form& submitted, const post_input& stored);

@@ -37,9 +37,9 @@ std::vector<poster_row> poster_text_rows(
     auto offer =
         facts.term == "days" || facts.term == "until" ? render("{{price}} {{term}}") : render("{{price}}");
     if (facts.kind == "lesson")
-        offer = catalogue.text(locale, texts::say("Free lesson"));
+        offer = catalogue.text(locale, texts::msg("Free lesson"));
     if (facts.is_cancelled)
-        offer = catalogue.text(locale, texts::say("Cancelled"));
+        offer = catalogue.text(locale, texts::msg("Cancelled"));
     std::vector<poster_row> out{{heading, "DejaVu Sans 32px", 0xdbe6ff, 48},
         {render("{{title}}"), "DejaVu Sans Bold 72px", 0xffffff, 190},
         {render("{{date}}, {{time}}"), "DejaVu Sans 40px", 0xffffff, 50},
@@ -55,7 +55,7 @@ std::string draw_poster(const texts::catalogue& catalogue, const post_facts& fac
     std::string_view image)
 {
     pdf::page page(poster_size.width, poster_size.height, locale);
-    const pdf::box whole{0, 0, poster_size.width, poster_size.height};
+    const pdf::box canvas_bounds{0, 0, poster_size.width, poster_size.height};
     const auto rows = poster_text_rows(catalogue, facts, locale);
     const auto write = [&](const poster_row& row, double y) {
         return page.draw_text({poster_margin, y, column_width, row.height}, row.text, {row.font, row.ink}) +
@@ -63,21 +63,22 @@ std::string draw_poster(const texts::catalogue& catalogue, const post_facts& fac
     };
     double height = -poster_gap;
     for (const auto& row : rows)
-        height += write(row, whole.height); // below the page, to measure
+        height += write(row, canvas_bounds.height); // below the page, to measure
 
-    page.fill_box(whole, poster_blue);
-    double y = (whole.height - height) / 2;
+    page.fill_box(canvas_bounds, poster_blue);
+    double y = (canvas_bounds.height - height) / 2;
     if (const auto background = images::decode(image, uncropped_size); background.has_value()) {
-        y = whole.height - poster_margin - height;
-        page.draw_cover_image(whole, background->rgba, background->width);
+        y = canvas_bounds.height - poster_margin - height;
+        page.draw_cover_image(canvas_bounds, background->rgba, background->width);
         // At this opacity the palest letters have a contrast of 4.5 on a white image.
         constexpr double opacity = 0.8, ramp = 120;
         const auto edge = std::floor(y - poster_gap); // whole pixels, so that the two shades meet
-        page.draw_gradient({0, edge - ramp, whole.width, ramp}, poster_dark, 0, opacity);
-        page.draw_gradient({0, edge, whole.width, whole.height - edge}, poster_dark, opacity, 0.9);
+        page.draw_gradient({0, edge - ramp, canvas_bounds.width, ramp}, poster_dark, 0, opacity);
+        page.draw_gradient(
+            {0, edge, canvas_bounds.width, canvas_bounds.height - edge}, poster_dark, opacity, 0.9);
     }
     else
-        page.draw_gradient(whole, poster_dark, 0.25, 0.9);
+        page.draw_gradient(canvas_bounds, poster_dark, 0.25, 0.9);
     for (const auto& row : rows)
         y += write(row, y);
 

@@ -28,12 +28,12 @@
 namespace coursegate::publisher {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 async::thread_pool& poster_thread()
 {
-    static const async::thread_pool_settings one{"posters", 1, 64, true};
-    static async::thread_pool thread(one);
+    static const async::thread_pool_settings single_thread{"posters", 1, 64, true};
+    static async::thread_pool thread(single_thread);
     return thread;
 }
 
@@ -73,7 +73,7 @@ post parse_unsaved_post(const http::request& request)
 
 // Whatever version the URL names, the response has the current facts: an old URL shows no old price, and invented URLs
 // cause no drawing.
-async::task<http::response> serve_poster(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> serve_poster(const context& ctx, http::request& request, const visitor& viewer)
 {
     static poster_cache cache;
     const auto post_id = site::path_uuid(request, "id");
@@ -90,29 +90,29 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
         const bool has_token = post && post->state == post_state::draft && token &&
                                base::equal_in_constant_time(*token, poster_access_token(ctx, *post));
         if (is_public || has_token ||
-            (post && site::rights_of(who, site::right::sales).can_view(post->course_id)))
+            (post && site::rights_of(viewer, site::right::sales).can_view(post->course_id)))
             facts = load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id);
         if (!facts)
             throw site::not_found("Image not found.");
-        const auto own = find_background_image(tx, *post, false);
+        const auto background = find_background_image(tx, *post, false);
         locale = post->locale;
         // Without the post's id, so that posts which look the same share a poster.
-        key = poster_url(locale + facts->kind, own ? own->picture_id : base::uuid(), 0, *facts);
+        key = poster_url(locale + facts->kind, background ? background->picture_id : base::uuid(), 0, *facts);
         jpeg = cache.find(key);
-        if (own && !jpeg)
+        if (background && !jpeg)
             image = find_background_image(tx, *post, true).value().jpeg;
     });
     if (!jpeg) {
         // One thread draws, so requests that have waited for the same poster find it.
         auto draw = [&catalogue = ctx.pages.translations(), facts = *facts, locale, key,
                         image = std::move(image)] {
-            if (auto drawn = cache.find(key))
-                return *drawn;
-            auto drawn = draw_poster(catalogue, facts, locale, image);
-            cache.store(key, drawn);
+            if (auto poster = cache.find(key))
+                return *poster;
+            auto poster = draw_poster(catalogue, facts, locale, image);
+            cache.store(key, poster);
             metrics::get_counter("coursegate_posters_rendered_total", "Posters rendered after a cache miss")
                 .increment();
-            return drawn;
+            return poster;
         };
         jpeg = co_await poster_thread().run(std::move(draw));
     }
@@ -123,20 +123,20 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
 
 // An empty `file` removes the image. One transaction stores the image and resets the approval.
 async::task<void> update_background(
-    const context& ctx, const visitor& who, site::actor by, base::uuid post_id, std::string file)
+    const context& ctx, const visitor& viewer, site::actor by, base::uuid post_id, std::string file)
 {
     std::string jpeg;
     if (!file.empty()) {
         co_await ctx.db.transact([&](db::transaction& tx) {
-            lock_editable_post(tx, who, post_id);
+            lock_editable_post(tx, viewer, post_id);
         }); // nothing is decoded for somebody else's post
-        jpeg = co_await site::reencode_image(who.user_id, {"picture", image_limits}, std::move(file));
+        jpeg = co_await site::reencode_image(viewer.user_id, {"picture", image_limits}, std::move(file));
     }
     co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto before = lock_editable_post(tx, who, post_id);
+        const auto before = lock_editable_post(tx, viewer, post_id);
         if (!store_background_image(tx, post_id, jpeg, false))
             throw site::validation_error(
-                "picture", say("The image of a published or cancelled post cannot be changed."));
+                "picture", msg("The image of a published or cancelled post cannot be changed."));
         const auto after = find_post(tx, post_id).value();
         if (after.revision != before.revision)
             audit_post(tx, by, "post.picture", &before, after);
@@ -144,41 +144,42 @@ async::task<void> update_background(
 }
 
 async::task<http::response> handle_background_form(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto post_id = site::path_uuid(request, "id");
     const auto form = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
     auto work = [&]() -> async::task<void> {
-        const bool removes = !form.content("remove").empty();
-        std::string file(removes ? "" : form.content("picture"));
-        if (file.empty() && !removes)
-            throw site::validation_error("picture", say("Select a JPEG, PNG or WebP image."));
-        co_await update_background(ctx, who, who.as_actor(request), post_id, std::move(file));
+        const bool is_removal = !form.content("remove").empty();
+        std::string file(is_removal ? "" : form.content("picture"));
+        if (file.empty() && !is_removal)
+            throw site::validation_error("picture", msg("Select a JPEG, PNG or WebP image."));
+        co_await update_background(ctx, viewer, viewer.as_actor(request), post_id, std::move(file));
     };
-    auto error = co_await site::catch_form_error_text(ctx.pages, who, work());
+    auto error = co_await site::catch_form_error_text(ctx.pages, viewer, work());
     if (!error.empty())
-        co_return co_await show_post_page(ctx, who, post_id, std::move(error));
+        co_return co_await show_post_page(ctx, viewer, post_id, std::move(error));
     co_return http::response::redirect("/admin/posts/" + base::to_string(post_id));
 }
 
 async::task<http::response> put_background_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    auto [body, file] = co_await site::read_image_body(who.user_id, request, "picture");
+    auto [body, file] = co_await site::read_image_body(viewer.user_id, request, "picture");
     body.reject_unread_fields();
     if (!file || file->empty())
         throw site::invalid("picture", "Must be a Base64-encoded JPEG, PNG or WebP image.");
     co_await update_background(
-        ctx, who, who.as_actor(request), site::path_uuid(request, "id"), std::move(*file));
+        ctx, viewer, viewer.as_actor(request), site::path_uuid(request, "id"), std::move(*file));
     co_return http::response::text(204, "");
 }
 
 async::task<http::response> delete_background_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader(request).reject_unread_fields();
     std::string no_file;
-    co_await update_background(ctx, who, who.as_actor(request), site::path_uuid(request, "id"), no_file);
+    co_await update_background(
+        ctx, viewer, viewer.as_actor(request), site::path_uuid(request, "id"), no_file);
     co_return http::response::text(204, "");
 }
 
@@ -200,9 +201,9 @@ std::string poster_access_token(const context& ctx, const post& post)
 }
 
 void add_posters_data(
-    db::transaction& tx, const context&, const post& post, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context&, const post& post, const visitor& viewer, nlohmann::json& data)
 {
-    if (!site::rights_of(who).can_edit(post.course_id) || post.state == post_state::cancelled ||
+    if (!site::rights_of(viewer).can_edit(post.course_id) || post.state == post_state::cancelled ||
         is_published(tx, post.post_id))
         return;
     const auto image = find_background_image(tx, post, false);

@@ -18,6 +18,6 @@ std::string poster_access_token(const context& ctx, const post& post);
 
 // Sets data["picture"] for post_background.part.html.
 void add_posters_data(
-    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data);
+    db::transaction& tx, const context& ctx, const post& post, const visitor& viewer, nlohmann::json& data);
 
 } // namespace coursegate::publisher

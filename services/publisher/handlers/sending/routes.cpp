@@ -34,9 +34,9 @@ async::task<void> for_each_in_transaction(const context& ctx, std::exception_ptr
 {
     const auto ids = co_await ctx.db.read_once(find);
     for (const auto& id : ids) {
-        const auto one = [&](db::transaction& tx) { work(tx, id); };
+        const auto process_item = [&](db::transaction& tx) { work(tx, id); };
         try {
-            co_await ctx.db.transact(one);
+            co_await ctx.db.transact(process_item);
         }
         catch (const std::exception& error) {
             if (async::is_cancellation(error) ||
@@ -64,25 +64,27 @@ async::task<void> run_publishing_cycle(const context& ctx, std::chrono::steady_c
         auto sending = for_each_in_transaction(ctx, failure, list_due_posts, send);
         co_await std::move(sending);
     }
-    if (work.has_awaited) { // in case a post_status_changed event was dead-lettered
-        auto answering =
+    if (work.has_pending_placements) { // in case a post_status_changed event was dead-lettered
+        auto outcome_task =
             for_each_in_transaction(ctx, failure, placements_with_new_outcome, record_delivery_outcome);
-        co_await std::move(answering);
+        co_await std::move(outcome_task);
     }
-    if (const bool compares = work.has_followed && steady::now() >= compares_at; compares || work.has_stale) {
+    if (const bool compares_facts = work.has_posts_following_facts && steady::now() >= compares_at;
+        compares_facts || work.has_stale)
+    {
         const auto find = [&](db::transaction& tx) {
-            const auto began = steady::now();
-            auto found = list_outdated_posts(tx, compares);
-            if (compares)
-                compares_at = began + std::min<steady::duration>(
-                                          100 * (steady::now() - began), std::chrono::seconds(30));
-            return found;
+            const auto started_at = steady::now();
+            auto post_ids = list_outdated_posts(tx, compares_facts);
+            if (compares_facts)
+                compares_at = started_at + std::min<steady::duration>(
+                                               100 * (steady::now() - started_at), std::chrono::seconds(30));
+            return post_ids;
         };
         const auto update = [&](db::transaction& tx, const base::uuid& id) {
             sync_outdated_placements(tx, publish_ctx, id);
         };
-        auto updating = for_each_in_transaction(ctx, failure, find, update);
-        co_await std::move(updating);
+        auto update_task = for_each_in_transaction(ctx, failure, find, update);
+        co_await std::move(update_task);
     }
     if (failure)
         std::rethrow_exception(failure);
@@ -108,44 +110,45 @@ nlohmann::json outcomes_json(db::transaction& tx, const base::uuid& post_id)
 }
 
 async::task<http::response> list_delivery_outcomes_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto post_id = site::path_uuid(request, "id");
-    const auto response_body = co_await ctx.db.transact(
-        [&](db::transaction& tx) { return outcomes_json(tx, load_visible_post(tx, who, post_id).post_id); });
+    const auto response_body = co_await ctx.db.transact([&](db::transaction& tx) {
+        return outcomes_json(tx, load_visible_post(tx, viewer, post_id).post_id);
+    });
     co_return http::response::json(200, response_body);
 }
 
 async::task<http::response> placement_decision_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto post_id = site::path_uuid(request, "id");
     const auto placement_id = site::path_uuid(request, "placement");
     site::body_reader body(request);
     const auto decision = body.text("decision");
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        apply_placement_decision(tx, who, by, post_id, placement_id, decision);
+        apply_placement_decision(tx, viewer, by, post_id, placement_id, decision);
         return site::json_response(200, outcomes_json(tx, post_id));
     });
 }
 
 async::task<http::response> handle_decision_form(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto post_id = site::path_uuid(request, "id");
     const auto placement_id = site::path_uuid(request, "placement");
     auto f = site::submitted_form(request);
     const auto decision = f.text("decision");
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            apply_placement_decision(tx, who, by, post_id, placement_id, decision);
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            apply_placement_decision(tx, viewer, by, post_id, placement_id, decision);
         }));
     if (!error.empty())
-        co_return co_await show_post_page(ctx, who, post_id, error);
+        co_return co_await show_post_page(ctx, viewer, post_id, error);
     co_return http::response::redirect("/admin/posts/" + base::to_string(post_id) + "#outcomes");
 }
 
@@ -168,15 +171,16 @@ void register_sending(wiring& wiring)
 }
 
 void add_sending_data(
-    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data)
+    db::transaction& tx, const context& ctx, const post& post, const visitor& viewer, nlohmann::json& data)
 {
-    const auto all = list_post_outcomes(tx, post.post_id);
-    if (std::ranges::all_of(all, [](const post_outcome& o) { return o.state == placement_state::waiting; }) &&
+    const auto outcomes = list_post_outcomes(tx, post.post_id);
+    if (std::ranges::all_of(
+            outcomes, [](const post_outcome& o) { return o.state == placement_state::waiting; }) &&
         post.state != post_state::approved)
         return;
     auto& out = data["outcomes"];
-    out["may_decide"] = site::rights_of(who).can_edit(post.course_id);
-    for (const auto& outcome : all) {
+    out["may_decide"] = site::rights_of(viewer).can_edit(post.course_id);
+    for (const auto& outcome : outcomes) {
         auto row = site::json_of(outcome);
         row["is"][std::string(base::name_of(outcome.state))] = true;
         for (const auto* const code : {"channel_gone", "deleted_manually", "late_skipped", "show_began",
@@ -188,7 +192,7 @@ void add_sending_data(
         for (const auto& decision : outcome.decisions)
             row["offers"][decision] = true;
         if (outcome.sent_at)
-            row["when"] = ctx.pages.format_time(*outcome.sent_at, base::now(), site::reader_of(who));
+            row["when"] = ctx.pages.format_time(*outcome.sent_at, base::now(), site::reader_of(viewer));
         out["rows"].push_back(std::move(row));
     }
 }

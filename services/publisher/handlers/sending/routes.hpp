@@ -12,6 +12,6 @@ void register_sending(wiring& wiring);
 
 // For post_outcomes.part.html on the post's page.
 void add_sending_data(
-    db::transaction& tx, const context& ctx, const post& post, const visitor& who, nlohmann::json& data);
+    db::transaction& tx, const context& ctx, const post& post, const visitor& viewer, nlohmann::json& data);
 
 } // namespace coursegate::publisher

@@ -34,7 +34,7 @@ void notify_approvers(db::transaction& tx, const post& post, events::notificatio
         notification.deduplication_key =
             "post_waits/" + base::to_string(post.post_id) + "/" + notification.deduplication_key;
     notification.course_id = post.course_id;
-    notification.set_link(post.path(), texts::say("View post"));
+    notification.set_link(post.path(), texts::msg("View post"));
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_post_approvers, post.course_id), "user_id"))
     {
@@ -45,16 +45,16 @@ void notify_approvers(db::transaction& tx, const post& post, events::notificatio
 
 void request_approvals(db::transaction& tx)
 {
-    using texts::say;
+    using texts::msg;
     for (const auto& row : tx.exec(update_approvals_requested)) {
         const auto post = find_post(tx, db::get<base::uuid>(row, "post_id")).value();
         const auto waiting = db::get<std::int64_t>(row, "waiting");
         events::notification_requested notification(events::sender::school(), {},
-            "draft/" + std::to_string(post.revision), say("A post is awaiting approval"),
+            "draft/" + std::to_string(post.revision), msg("A post is awaiting approval"),
             waiting == 1
-                ? say("The post about “{title}” is scheduled for {when}. It will not be published until it is "
+                ? msg("The post about “{title}” is scheduled for {when}. It will not be published until it is "
                       "approved.")
-                : say("The post about “{title}” is scheduled for {when}. Posts awaiting approval: {count}."),
+                : msg("The post about “{title}” is scheduled for {when}. Posts awaiting approval: {count}."),
             {{"title", post.subject_title}, {"count", std::to_string(waiting)}});
         notification.times = {{"when", post.send_at}};
         notify_approvers(tx, post, std::move(notification));

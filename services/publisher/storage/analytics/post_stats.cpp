@@ -72,19 +72,19 @@ std::vector<post_stats> load_stats_by_ids(db::transaction& tx, const std::vector
         if (out.empty() || out.back().post_id != db::get<base::uuid>(row, "post_id"))
             out.push_back(db::read<post_stats>(row));
         auto& links = out.back().links;
-        auto brought = db::read<conversion_stats>(row);
+        auto conversions = db::read<conversion_stats>(row);
         if (links.empty() || links.back().code != db::get<std::string>(row, "code"))
             links.push_back(db::read<link_stats>(row));
         else
-            brought.clicks = 0; // the link's first row has had them
+            conversions.clicks = 0; // the link's first row has had them
         if (const auto amount = db::get_optional<std::int64_t>(row, "amount"); amount.value_or(0) != 0)
-            brought.money[db::get<std::string>(row, "currency")] = *amount;
-        links.back().totals += brought;
-        out.back().totals += brought;
-        by_series[out.back().series][links.back().text_variant_number] += brought;
+            conversions.money[db::get<std::string>(row, "currency")] = *amount;
+        links.back().totals += conversions;
+        out.back().totals += conversions;
+        by_series[out.back().series][links.back().text_variant_number] += conversions;
     }
-    const std::set asked(post_ids.begin(), post_ids.end());
-    std::erase_if(out, [&](const post_stats& stats) { return !asked.contains(stats.post_id); });
+    const std::set requested_ids(post_ids.begin(), post_ids.end());
+    std::erase_if(out, [&](const post_stats& stats) { return !requested_ids.contains(stats.post_id); });
     for (auto& r : out)
         r.by_variant = by_series[r.series];
     return out;
@@ -92,21 +92,21 @@ std::vector<post_stats> load_stats_by_ids(db::transaction& tx, const std::vector
 
 } // namespace
 
-conversion_stats& conversion_stats::operator+=(const conversion_stats& more)
+conversion_stats& conversion_stats::operator+=(const conversion_stats& other)
 {
-    clicks += more.clicks;
-    orders += more.orders;
-    registrations += more.registrations;
-    buyers += more.buyers;
-    for (const auto& [currency, amount] : more.money)
+    clicks += other.clicks;
+    orders += other.orders;
+    registrations += other.registrations;
+    buyers += other.buyers;
+    for (const auto& [currency, amount] : other.money)
         money[currency] += amount;
     return *this;
 }
 
 std::optional<post_stats> find_post_stats(db::transaction& tx, const base::uuid& post_id)
 {
-    auto found = load_stats_by_ids(tx, {post_id});
-    return found.empty() ? std::nullopt : std::optional(std::move(found.front()));
+    auto stats = load_stats_by_ids(tx, {post_id});
+    return stats.empty() ? std::nullopt : std::optional(std::move(stats.front()));
 }
 
 std::vector<post_stats> list_post_stats(

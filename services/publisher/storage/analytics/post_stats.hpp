@@ -25,7 +25,7 @@ struct conversion_stats
     std::int64_t buyers = 0;                     // who paid or registered, once for each link
     std::map<std::string, std::int64_t> money{}; // by currency, in its smallest unit, net of refunds
 
-    conversion_stats& operator+=(const conversion_stats& more);
+    conversion_stats& operator+=(const conversion_stats& other);
     conversion as_conversion() const { return {clicks, buyers}; }
 };
 

@@ -74,10 +74,10 @@ site::request_error draft_limit_error(std::string_view sentence)
 
 } // namespace
 
-draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& post,
+draft enqueue_draft(db::transaction& tx, const site::visitor& viewer, const site::actor& by, const post& post,
     const std::string& kind, const std::string& prompt, std::int64_t tokens_a_day)
 {
-    using texts::say;
+    using texts::msg;
     const auto share = lock_token_quota(tx, post.course_id, tokens_a_day);
     bool must_wait = db::get<int>(share, "open") >= max_pending_drafts;
     for (const auto& existing : list_drafts(tx, post.post_id))
@@ -88,18 +88,18 @@ draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::a
         }
     if (must_wait)
         throw draft_limit_error(
-            say("Your earlier drafts are still being generated. Try again when they are ready."));
+            msg("Your earlier drafts are still being generated. Try again when they are ready."));
     if (db::get<std::int64_t>(share, "tokens_left") < reserved_tokens_per_call)
         throw draft_limit_error(
-            say("You have reached your daily AI quota. Write the text yourself or try again tomorrow."));
+            msg("You have reached your daily AI quota. Write the text yourself or try again tomorrow."));
 
-    const auto person = who.user_id.is_nil() ? std::nullopt : std::optional(who.user_id);
-    auto made = db::read<draft>(tx.exec(
+    const auto person = viewer.user_id.is_nil() ? std::nullopt : std::optional(viewer.user_id);
+    auto new_draft = db::read<draft>(tx.exec(
         insert_draft, post.post_id, post.course_id, kind, prompt, person, reserved_tokens_per_call)[0]);
     site::write_audit(tx, "publisher", by, "post.ask_model",
         "course/" + std::to_string(post.course_id) + "/post/" + base::to_string(post.post_id), nullptr,
         {{"kind", kind}});
-    return made;
+    return new_draft;
 }
 
 std::vector<draft> list_drafts(db::transaction& tx, const base::uuid& post_id)

@@ -54,7 +54,7 @@ BOOST_DESCRIBE_STRUCT(draft, (), (draft_id, kind, prompt, state, text, failure, 
 
 // Queues a draft for the locked post. The same prompt gives the draft that is still pending. Throws `request_error`
 // (limit_reached) naming "prompt" if the author's tokens are spent, or other drafts have to finish first.
-draft enqueue_draft(db::transaction& tx, const site::visitor& who, const site::actor& by, const post& post,
+draft enqueue_draft(db::transaction& tx, const site::visitor& viewer, const site::actor& by, const post& post,
     const std::string& kind, const std::string& prompt, std::int64_t tokens_a_day);
 
 std::vector<draft> list_drafts(

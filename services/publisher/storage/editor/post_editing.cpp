@@ -26,7 +26,7 @@
 namespace coursegate::publisher {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Serializes two requests that create the same post.
 constexpr db::statement lock_post_id{
@@ -92,21 +92,21 @@ site::request_error post_conflict_error(std::string field, std::string_view text
 void require_not_cancelled(const post& post)
 {
     if (post.state == post_state::cancelled)
-        throw post_conflict_error("id", say("This post was cancelled. Copy it to schedule it again."));
+        throw post_conflict_error("id", msg("This post was cancelled. Copy it to schedule it again."));
 }
 
-void require_revision(const post& post, int seen)
+void require_revision(const post& post, int expected_revision)
 {
-    if (seen != post.revision)
+    if (expected_revision != post.revision)
         throw post_conflict_error("revision",
-            say("The post has been edited since you opened it. Review it before you continue."), true);
+            msg("The post has been edited since you opened it. Review it before you continue."), true);
 }
 
 const post_facts& require_current_facts(const post_review& review)
 {
     if (!review.current)
         throw post_conflict_error("subject_id",
-            say("The promoted item has ended or is no longer on sale, so this post cannot be approved or "
+            msg("The promoted item has ended or is no longer on sale, so this post cannot be approved or "
                 "edited."));
     return *review.current;
 }
@@ -124,9 +124,9 @@ std::string text_field_name(std::size_t index)
     return "texts[" + std::to_string(index) + "]";
 }
 
-std::optional<base::uuid> user_id_of(const site::visitor& who)
+std::optional<base::uuid> user_id_of(const site::visitor& viewer)
 {
-    return who.user_id.is_nil() ? std::nullopt : std::optional(who.user_id);
+    return viewer.user_id.is_nil() ? std::nullopt : std::optional(viewer.user_id);
 }
 
 // Cleans the request, and checks what needs no database. A text may be saved while it is too long to be approved.
@@ -139,19 +139,19 @@ void validate_post_input(post_input& params)
         fields.texts[i] = site::validate_plain_text(fields.texts[i], text_field_name(i), max_source_length);
     if (fields.texts.size() == 2 && fields.texts[0] == fields.texts[1])
         throw site::validation_error(
-            text_field_name(1), say("The two variants are identical. Edit or delete the second one."));
+            text_field_name(1), msg("The two variants are identical. Edit or delete the second one."));
     fields.ad_label = site::validate_form_line(fields.ad_label, "ad_label", max_ad_label_length);
     fields.locale = site::validate_locale(fields.locale, "locale");
     if (!site::is_time_zone(fields.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
     site::validate_one_of(fields.late_policy, "late_policy", {"send", "skip", "ask"});
     if (params.send_at > base::now() + std::chrono::days(366))
-        throw site::validation_error("send_at", say("Select a time within the next year."));
+        throw site::validation_error("send_at", msg("Select a time within the next year."));
     std::ranges::sort(params.channel_ids);
     params.channel_ids.erase(
         std::unique(params.channel_ids.begin(), params.channel_ids.end()), params.channel_ids.end());
     if (params.channel_ids.size() > max_channels_per_post)
-        throw site::validation_error("channel_ids", say("Select up to {max} channels."),
+        throw site::validation_error("channel_ids", msg("Select up to {max} channels."),
             {{"max", std::to_string(max_channels_per_post)}});
 }
 
@@ -193,43 +193,43 @@ enum class channel_use
     sending
 };
 
-// A draft may keep a channel that `who` can't use. An unknown channel and that of another author get the same
+// A draft may keep a channel that `viewer` can't use. An unknown channel and that of another author get the same
 // response.
-void check_post_channels(db::transaction& tx, const site::visitor& who, const base::uuid& post_id,
+void check_post_channels(db::transaction& tx, const site::visitor& viewer, const base::uuid& post_id,
     const std::vector<base::uuid>& channel_ids, channel_use use)
 {
-    const auto choices = list_channel_choices(tx, site::rights_of(who).editable_courses(), post_id);
+    const auto choices = list_channel_choices(tx, site::rights_of(viewer).editable_courses(), post_id);
     for (const auto& id : channel_ids) {
         const auto found = std::ranges::find(choices, id, &channel_choice::channel_id);
         if (found == choices.end() || (use == channel_use::sending && !found->is_usable))
             throw site::validation_error("channel_ids",
-                say("You cannot post in one of these channels right now. Deselect it or check the bot "
+                msg("You cannot post in one of these channels right now. Deselect it or check the bot "
                     "permissions there."));
     }
 }
 
 // A correction needs permission for each channel that it can reach, also by a retry. A channel that has left does not
 // block it: it keeps the old text, and the other channels get the new one.
-void require_edit_permission(db::transaction& tx, const site::visitor& who, const base::uuid& post_id)
+void require_edit_permission(db::transaction& tx, const site::visitor& viewer, const base::uuid& post_id)
 {
-    const auto may = site::rights_of(who);
+    const auto rights = site::rights_of(viewer);
     for (const auto id : db::column<std::int64_t>(tx.exec(select_edited_courses, post_id), "course_id"))
-        if (!may.can_edit(id))
+        if (!rights.can_edit(id))
             throw site::validation_error("channel_ids",
-                say("This post also uses a channel of another course. Only someone with the sales permission "
+                msg("This post also uses a channel of another course. Only someone with the sales permission "
                     "for both courses can edit it."));
 }
 
-post update_published_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
+post update_published_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by,
     const post& before, const post_input& params)
 {
     if (!params.is_approved_next)
         throw post_conflict_error(
-            "approve", say("The post is already published. Approve the changes or unpublish it."));
+            "approve", msg("The post is already published. Approve the changes or unpublish it."));
     if (params.fields.texts.size() != before.texts.size())
         throw post_conflict_error(
-            "texts", say("The post is already published, so variants cannot be added or removed."));
-    require_edit_permission(tx, who, before.post_id); // while the post still names its approver
+            "texts", msg("The post is already published, so variants cannot be added or removed."));
+    require_edit_permission(tx, viewer, before.post_id); // while the post still names its approver
     auto edited = before;
     std::tie(edited.texts, edited.ad_label, edited.has_poster) =
         std::tie(params.fields.texts, params.fields.ad_label, params.fields.has_poster);
@@ -249,18 +249,18 @@ post_input to_post_input(db::transaction& tx, const post& post)
     return out;
 }
 
-post save_post(db::transaction& tx, const site::visitor& who, const site::actor& by, post_input params)
+post save_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by, post_input params)
 {
     auto& fields = params.fields;
     if (fields.post_id.is_nil()) // stands for every unsaved post, whose poster would show this post's image
         throw site::not_found("Post not found.");
     tx.exec(lock_post_id, fields.post_id);
     const bool is_new = fields.revision == 0 && !find_post(tx, fields.post_id);
-    const auto before = is_new ? std::nullopt : std::optional(lock_editable_post(tx, who, fields.post_id));
+    const auto before = is_new ? std::nullopt : std::optional(lock_editable_post(tx, viewer, fields.post_id));
     if (before)
         std::tie(fields.course_id, fields.subject_kind, fields.subject_id, fields.ai_generated_texts) =
             std::tie(before->course_id, before->subject_kind, before->subject_id, before->ai_generated_texts);
-    site::require_can_edit(site::rights_of(who), fields.course_id, "course_id");
+    site::require_can_edit(site::rights_of(viewer), fields.course_id, "course_id");
     validate_post_input(params);
     if (before) {
         require_not_cancelled(*before);
@@ -275,22 +275,22 @@ post save_post(db::transaction& tx, const site::visitor& who, const site::actor&
         require_revision(*before, fields.revision);
         if (has_left && !is_same_plan)
             throw post_conflict_error(
-                "send_at", say("The post is already published, so its time and channels cannot be changed."));
+                "send_at", msg("The post is already published, so its time and channels cannot be changed."));
         if (has_left)
-            return update_published_post(tx, who, by, *before, params);
+            return update_published_post(tx, viewer, by, *before, params);
     }
     else if (count_posts(tx, std::vector{fields.course_id}, base::time_point::min(),
                  base::time_point::max()) >= max_posts_per_course)
         throw site::limit_reached("course_id",
             {std::string(
-                 say("A course can have up to {max} posts. Posts are deleted two years after their scheduled "
+                 msg("A course can have up to {max} posts. Posts are deleted two years after their scheduled "
                      "date.")),
                 {{"max", std::to_string(max_posts_per_course)}}});
     fields.subject_title =
         title_in_lists(fields, require_current_facts(check_post_facts_and_texts(tx, fields)));
-    check_post_channels(tx, who, fields.post_id, params.channel_ids, channel_use::draft);
+    check_post_channels(tx, viewer, fields.post_id, params.channel_ids, channel_use::draft);
     fields.send_at = params.send_at.value_or(base::now());
-    auto saved = store_post(tx, fields, user_id_of(who));
+    auto saved = store_post(tx, fields, user_id_of(viewer));
     set_post_channels(tx, fields.post_id, params.channel_ids);
     audit_post(tx, by, before ? "post.change" : "post.create", before ? &*before : nullptr, saved);
     return saved;
@@ -302,7 +302,7 @@ post apply_generated_text(db::transaction& tx, const site::actor& by, const post
     require_not_cancelled(post);
     if (is_published(tx, post.post_id))
         throw post_conflict_error(
-            "id", say("The post is already published. Approve the changes or unpublish it."));
+            "id", msg("The post is already published. Approve the changes or unpublish it."));
     auto params = to_post_input(tx, post);
     auto& next = params.fields;
     const auto index = static_cast<std::size_t>(std::clamp(text_variant_number, 1, 2) - 1);
@@ -318,50 +318,50 @@ post apply_generated_text(db::transaction& tx, const site::actor& by, const post
     return saved;
 }
 
-post approve_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
-    const base::uuid& post_id, const approval& seen)
+post approve_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by,
+    const base::uuid& post_id, const approval& reviewed)
 {
-    const auto stored = lock_editable_post(tx, who, post_id);
+    const auto stored = lock_editable_post(tx, viewer, post_id);
     require_not_cancelled(stored);
-    require_revision(stored, seen.revision);
+    require_revision(stored, reviewed.revision);
     if (stored.state == post_state::approved || stored.state == post_state::done)
         return stored;
     const auto review = check_post_facts_and_texts(tx, stored);
     const auto& facts = require_current_facts(review);
-    if (seen.facts_digest && *seen.facts_digest != review.facts_digest)
+    if (reviewed.facts_digest && *reviewed.facts_digest != review.facts_digest)
         throw post_conflict_error("facts_digest",
-            say("A price, time or title has just changed. Review the post before you approve it."), true);
+            msg("A price, time or title has just changed. Review the post before you approve it."), true);
     for (std::size_t i = 0; i < review.checks.size(); ++i)
         if (const auto& errors = review.checks[i].errors; !errors.empty()) {
             const auto& error_text = errors.front().sentence;
             throw site::validation_error(
                 text_field_name(i), error_text.text, {error_text.values.begin(), error_text.values.end()});
         }
-    if (!review.warnings_digest.empty() && !seen.confirms_warnings)
+    if (!review.warnings_digest.empty() && !reviewed.confirms_warnings)
         throw site::validation_error("confirms_warnings",
-            say("A price or date in the text may be wrong. Review and confirm the flagged text on the post page."));
+            msg("A price or date in the text may be wrong. Review and confirm the flagged text on the post page."));
     const bool has_left = is_published(tx, post_id);
     if (has_left)
-        require_edit_permission(tx, who, post_id);
+        require_edit_permission(tx, viewer, post_id);
     else {
         const auto channel_ids = to_post_input(tx, stored).channel_ids;
         if (channel_ids.empty())
-            throw site::validation_error("channel_ids", say("Select at least one channel."));
-        check_post_channels(tx, who, post_id, channel_ids, channel_use::sending);
+            throw site::validation_error("channel_ids", msg("Select at least one channel."));
+        check_post_channels(tx, viewer, post_id, channel_ids, channel_use::sending);
         tx.exec(assign_variants, post_id);
     }
     auto approved = db::read<post>(tx.exec(update_post_approved, post_id, facts_to_json(facts).dump(),
-        user_id_of(who), title_in_lists(stored, facts), has_left)[0]);
+        user_id_of(viewer), title_in_lists(stored, facts), has_left)[0]);
     audit_post(tx, by, "post.approve", &stored, approved);
     return approved;
 }
 
-post copy_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
+post copy_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by,
     const base::uuid& post_id, const base::uuid& copy_id)
 {
-    const auto original = lock_editable_post(tx, who, post_id);
+    const auto original = lock_editable_post(tx, viewer, post_id);
     if (find_post(tx, copy_id))
-        return load_visible_post(tx, who, copy_id);
+        return load_visible_post(tx, viewer, copy_id);
     post_input params{original};
     params.fields.post_id = copy_id;
     params.fields.revision = 0;
@@ -370,18 +370,18 @@ post copy_post(db::transaction& tx, const site::visitor& who, const site::actor&
                       std::chrono::days(std::max<std::int64_t>(past_days, 0) + 1);
     params.send_at = next + std::chrono::minutes(site::offset_of_zone(original.time_zone, original.send_at) -
                                                  site::offset_of_zone(original.time_zone, next));
-    for (const auto& c : list_channel_choices(tx, site::rights_of(who).editable_courses(), post_id))
+    for (const auto& c : list_channel_choices(tx, site::rights_of(viewer).editable_courses(), post_id))
         if (c.is_placed && c.is_usable)
             params.channel_ids.push_back(c.channel_id);
-    auto copy = save_post(tx, who, by, std::move(params));
+    auto copy = save_post(tx, viewer, by, std::move(params));
     tx.exec(copy_post_image, post_id, copy_id);
     return copy;
 }
 
 post cancel_post(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& post_id)
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, const base::uuid& post_id)
 {
-    auto stored = lock_editable_post(tx, who, post_id);
+    auto stored = lock_editable_post(tx, viewer, post_id);
     if (stored.state == post_state::cancelled)
         return stored;
     auto cancelled = db::read<post>(tx.exec(update_post_cancelled, post_id)[0]);

@@ -1,4 +1,4 @@
-// Saves, copies and cancels posts. Each function checks the permissions of `who`, and writes its audit row.
+// Saves, copies and cancels posts. Each function checks the permissions of `viewer`, and writes its audit row.
 #pragma once
 
 #include "storage/editor/posts.hpp"
@@ -29,15 +29,15 @@ post_input to_post_input(db::transaction& tx, const post& post);
 // so a form may come twice. The subject stays. Of a post that is published only the texts, the ad disclosure and the
 // poster change, and only with `is_approved_next`. Throws `request_error` naming the field as the API does; outdated
 // for another revision.
-post save_post(db::transaction& tx, const site::visitor& who, const site::actor& by, post_input params);
+post save_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by, post_input params);
 
 // A draft `copy_id` for the same time of the next day.
-post copy_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
+post copy_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by,
     const base::uuid& post_id, const base::uuid& copy_id);
 
 // Cancels the post, and unpublishes it where it is already published.
 post cancel_post(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& post_id);
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, const base::uuid& post_id);
 
 // Deletes posts two years after their time, and drafts after 180 days.
 void purge_posts(db::transaction& tx);

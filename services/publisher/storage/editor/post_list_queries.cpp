@@ -34,10 +34,10 @@ constexpr db::statement select_placements_in_post{
 
 } // namespace
 
-std::vector<post_entry> list_posts(db::transaction& tx, const course_list& courses, const post_filter& only)
+std::vector<post_entry> list_posts(db::transaction& tx, const course_list& courses, const post_filter& filter)
 {
-    return db::read_all<post_entry>(
-        tx.exec(select_post_entries, courses, only.from, only.until, only.state, only.limit, only.offset));
+    return db::read_all<post_entry>(tx.exec(
+        select_post_entries, courses, filter.from, filter.until, filter.state, filter.limit, filter.offset));
 }
 
 std::int64_t count_posts(

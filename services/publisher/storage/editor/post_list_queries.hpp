@@ -34,7 +34,8 @@ struct post_filter
     int limit = 0, offset = 0;
 };
 // By their time.
-std::vector<post_entry> list_posts(db::transaction& tx, const course_list& courses, const post_filter& only);
+std::vector<post_entry> list_posts(
+    db::transaction& tx, const course_list& courses, const post_filter& filter);
 std::int64_t count_posts(
     db::transaction& tx, const course_list& courses, base::time_point from, base::time_point until);
 post_entry load_post_entry(db::transaction& tx, const base::uuid& post_id);

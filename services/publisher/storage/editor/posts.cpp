@@ -19,9 +19,9 @@ constexpr db::statement lock_post_by_id{
 constexpr db::statement select_published_placements{"posts.select_published_placements",
     "select from placements where post_id = $1 and state in ('requested', 'sent', 'unconfirmed', 'withdrawn') limit 1"};
 
-post require_visible_post(const site::visitor& who, std::optional<post> found)
+post require_visible_post(const site::visitor& viewer, std::optional<post> found)
 {
-    if (!found || !site::rights_of(who).can_view(found->course_id))
+    if (!found || !site::rights_of(viewer).can_view(found->course_id))
         throw site::not_found("Post not found.");
     return std::move(*found);
 }
@@ -38,15 +38,15 @@ std::optional<post> lock_post(db::transaction& tx, const base::uuid& post_id)
     return db::read_first<post>(tx.exec(lock_post_by_id, post_id));
 }
 
-post load_visible_post(db::transaction& tx, const site::visitor& who, const base::uuid& post_id)
+post load_visible_post(db::transaction& tx, const site::visitor& viewer, const base::uuid& post_id)
 {
-    return require_visible_post(who, find_post(tx, post_id));
+    return require_visible_post(viewer, find_post(tx, post_id));
 }
 
-post lock_editable_post(db::transaction& tx, const site::visitor& who, const base::uuid& post_id)
+post lock_editable_post(db::transaction& tx, const site::visitor& viewer, const base::uuid& post_id)
 {
-    site::require_can_edit(who, load_visible_post(tx, who, post_id).course_id);
-    return require_visible_post(who, lock_post(tx, post_id));
+    site::require_can_edit(viewer, load_visible_post(tx, viewer, post_id).course_id);
+    return require_visible_post(viewer, lock_post(tx, post_id));
 }
 
 bool is_published(db::transaction& tx, const base::uuid& post_id)

@@ -84,10 +84,10 @@ std::optional<post> find_post(db::transaction& tx, const base::uuid& post_id);
 // Locks the row until the transaction ends.
 std::optional<post> lock_post(db::transaction& tx, const base::uuid& post_id);
 
-// Throw `request_error`: not_found for a post of a course that `who` does not see, forbidden where `who` may only
+// Throw `request_error`: not_found for a post of a course that `viewer` does not see, forbidden where `viewer` may only
 // view. lock_editable_post() locks the row.
-post load_visible_post(db::transaction& tx, const site::visitor& who, const base::uuid& post_id);
-post lock_editable_post(db::transaction& tx, const site::visitor& who, const base::uuid& post_id);
+post load_visible_post(db::transaction& tx, const site::visitor& viewer, const base::uuid& post_id);
+post lock_editable_post(db::transaction& tx, const site::visitor& viewer, const base::uuid& post_id);
 
 // True once telegram-bot has been asked to send the post to any channel, unless Telegram has rejected it there.
 bool is_published(db::transaction& tx, const base::uuid& post_id);
@@ -113,7 +113,7 @@ struct approval
 // revision again changes nothing. Throws `request_error`: outdated if revision or facts are no longer those that were
 // seen, conflict if the subject is gone or the post is cancelled, invalid naming the offending text or channels, or
 // "confirms_warnings".
-post approve_post(db::transaction& tx, const site::visitor& who, const site::actor& by,
-    const base::uuid& post_id, const approval& seen);
+post approve_post(db::transaction& tx, const site::visitor& viewer, const site::actor& by,
+    const base::uuid& post_id, const approval& reviewed);
 
 } // namespace coursegate::publisher

@@ -86,8 +86,8 @@ std::vector<base::uuid> placements_with_new_outcome(db::transaction& tx)
 
 void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id)
 {
-    const auto found = tx.exec(select_post_of_placement, placement_id);
-    const auto post = found.empty() ? std::nullopt : lock_post(tx, db::get<base::uuid>(found[0], "post_id"));
+    const auto rows = tx.exec(select_post_of_placement, placement_id);
+    const auto post = rows.empty() ? std::nullopt : lock_post(tx, db::get<base::uuid>(rows[0], "post_id"));
     if (!post)
         return;
     for (const auto& row : tx.exec(update_placement_answered, placement_id)) {
@@ -103,19 +103,19 @@ void record_delivery_outcome(db::transaction& tx, const base::uuid& placement_id
 void notify_delivery_problem(db::transaction& tx, const post& post, placement_state state,
     const base::uuid& channel_id, base::time_point now)
 {
-    using texts::say;
+    using texts::msg;
     const auto hour = base::to_iso8601(std::chrono::floor<std::chrono::hours>(now));
-    const auto heading = state == placement_state::refused       ? say("A post was not published")
-                         : state == placement_state::unconfirmed ? say("Was the post published?")
-                                                                 : say("A post could not be updated");
+    const auto heading = state == placement_state::refused       ? msg("A post was not published")
+                         : state == placement_state::unconfirmed ? msg("Was the post published?")
+                                                                 : msg("A post could not be updated");
     const auto text =
         state == placement_state::refused
-            ? say("A channel rejected the post about “{title}”. See the post page for the reason and next "
+            ? msg("A channel rejected the post about “{title}”. See the post page for the reason and next "
                   "steps.")
         : state == placement_state::unconfirmed
-            ? say("Telegram did not confirm the post about “{title}”. Check the channel, then confirm the "
+            ? msg("Telegram did not confirm the post about “{title}”. Check the channel, then confirm the "
                   "result on the post page.")
-            : say("The bot could not edit or unpublish the post about “{title}”, so subscribers still see "
+            : msg("The bot could not edit or unpublish the post about “{title}”, so subscribers still see "
                   "the old text.");
     const auto key_prefix = state == placement_state::refused ? "" : base::to_string(post.post_id) + "/";
     notify_approvers(tx, post,
@@ -130,25 +130,25 @@ std::vector<post_outcome> list_post_outcomes(db::transaction& tx, const base::uu
     return db::read_all<post_outcome>(tx.exec(select_post_outcomes, post_id, is_published(tx, post_id)));
 }
 
-void apply_placement_decision(db::transaction& tx, const site::visitor& who, const site::actor& by,
+void apply_placement_decision(db::transaction& tx, const site::visitor& viewer, const site::actor& by,
     const base::uuid& post_id, const base::uuid& placement_id, const std::string& decision)
 {
-    const auto post = lock_editable_post(tx, who, post_id);
+    const auto post = lock_editable_post(tx, viewer, post_id);
     site::validate_one_of(decision, "decision", {"mark_published", "retry", "dismiss"});
-    const auto all = list_post_outcomes(tx, post_id);
-    const auto was = std::ranges::find(all, placement_id, &post_outcome::placement_id);
-    if (was == all.end())
+    const auto outcomes = list_post_outcomes(tx, post_id);
+    const auto previous = std::ranges::find(outcomes, placement_id, &post_outcome::placement_id);
+    if (previous == outcomes.end())
         throw site::not_found("Post placement not found.", "placement");
-    if (std::ranges::find(was->decisions, decision) == was->decisions.end())
+    if (std::ranges::find(previous->decisions, decision) == previous->decisions.end())
         throw site::request_error(site::error_kind::outdated, site::slug::outdated,
             "The placement's state has changed, and this decision no longer applies.", "decision");
     const auto state =
         db::get<placement_state>(tx.exec(update_placement_decided, placement_id, decision)[0], "state");
     tx.exec(state == placement_state::waiting ? update_post_due_again : update_post_no_longer_held, post_id);
-    const auto channel = base::to_string(was->channel_id);
+    const auto channel = base::to_string(previous->channel_id);
     site::write_audit(tx, "publisher", by, "post.decide",
         "course/" + std::to_string(post.course_id) + "/post/" + base::to_string(post_id),
-        {{"channel_id", channel}, {"state", base::name_of(was->state)}},
+        {{"channel_id", channel}, {"state", base::name_of(previous->state)}},
         {{"channel_id", channel}, {"state", base::name_of(state)}, {"decision", decision}});
 }
 

@@ -45,7 +45,7 @@ std::vector<post_outcome> list_post_outcomes(db::transaction& tx, const base::uu
 // Carries out one of the placement's `decisions`. Throws `request_error`: as lock_editable_post(), not_found for a
 // placement of another post, invalid naming "decision" for an unknown word, outdated if the decision is no longer
 // offered.
-void apply_placement_decision(db::transaction& tx, const site::visitor& who, const site::actor& by,
+void apply_placement_decision(db::transaction& tx, const site::visitor& viewer, const site::actor& by,
     const base::uuid& post_id, const base::uuid& placement_id, const std::string& decision);
 
 } // namespace coursegate::publisher

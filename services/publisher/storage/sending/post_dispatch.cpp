@@ -18,7 +18,8 @@
 
 namespace coursegate::publisher {
 
-BOOST_DESCRIBE_STRUCT(sending_work, (), (seconds_to_next, has_awaited, has_stale, has_followed))
+BOOST_DESCRIBE_STRUCT(
+    sending_work, (), (seconds_to_next, has_pending_placements, has_stale, has_posts_following_facts))
 
 namespace {
 
@@ -42,10 +43,10 @@ BOOST_DESCRIBE_STRUCT(requested_placement, (),
 
 constexpr db::statement select_sending_work{"posts.select_sending_work", R"(
     select (select extract(epoch from min(send_at) - now())::float8 from posts where state = 'approved') as seconds_to_next,
-      exists (select from placements where is_pending) as has_awaited,
+      exists (select from placements where is_pending) as has_pending_placements,
       exists (select from placements where is_stale) as has_stale,
       exists (select from placements where auto_update_until > now())
-        or exists (select from posts where state = 'approved' and not skips_reapproval) as has_followed)"};
+        or exists (select from posts where state = 'approved' and not skips_reapproval) as has_posts_following_facts)"};
 
 constexpr db::statement select_due_posts{"posts.select_due_posts", R"(
     select post_id from posts where state = 'approved' and send_at <= now()
@@ -139,7 +140,7 @@ events::post_requested build_post_event(const publish_context& ctx, const post& 
     out.button_url = ctx.site_url + "/p/" + placement.code;
     out.is_withdrawn = post.state == post_state::cancelled;
     if (out.is_withdrawn) {
-        out.text = ctx.catalogue.text(post.locale, texts::say("This post has been removed."));
+        out.text = ctx.catalogue.text(post.locale, texts::msg("This post has been removed."));
         return out;
     }
     const auto& text = post.texts.at(
@@ -149,7 +150,7 @@ events::post_requested build_post_event(const publish_context& ctx, const post& 
     const auto note =
         current ? format_change_note(ctx.catalogue, post.locale,
                       parse_stored_facts(placement.subject_facts_at_publication), *current, shows_price)
-                : ctx.catalogue.text(post.locale, texts::say("This offer is no longer available."));
+                : ctx.catalogue.text(post.locale, texts::msg("This offer is no longer available."));
     out.text = render_post_text(text, current ? *current : parse_stored_facts(placement.latest_subject_facts),
         post.locale, out.button_url, post.ad_label, note)
                    .html;
@@ -184,22 +185,22 @@ void reject_edit(db::transaction& tx, const post& post, const requested_placemen
 }
 
 void save_placement_facts(db::transaction& tx, const requested_placement& placement, const post_facts& facts,
-    bool is_gone, bool follows)
+    bool is_gone, bool follows_facts)
 {
-    tx.exec(update_placement_facts, placement.placement_id, facts_to_json(facts).dump(), is_gone, follows,
-        facts.starts_at);
+    tx.exec(update_placement_facts, placement.placement_id, facts_to_json(facts).dump(), is_gone,
+        follows_facts, facts.starts_at);
 }
 
 // An announcement is useless after the start. "We are live" and "The recording is ready" were approved for that time.
-bool is_meant_after_start(const post& post, const post_facts& approved)
+bool is_scheduled_after_start(const post& post, const post_facts& approved)
 {
     return approved.starts_at && *approved.starts_at <= post.send_at;
 }
 
 // Placeholders follow the facts. A price or date that the author has typed does not, nor does "We are live".
-bool is_made_untrue(const post& post, const post_facts& approved, const post_facts& current)
+bool is_contradicted_by_new_facts(const post& post, const post_facts& approved, const post_facts& current)
 {
-    if (is_meant_after_start(post, approved) && approved.starts_at != current.starts_at)
+    if (is_scheduled_after_start(post, approved) && approved.starts_at != current.starts_at)
         return true;
     return std::ranges::any_of(post.texts, [&](const std::string& text) {
         const auto confirmed = validate_author_text(text, approved, post.send_at).warnings;
@@ -216,7 +217,7 @@ std::string_view find_blocking_reason(const post& post, const post_facts& approv
     const std::optional<post_facts>& current, base::time_point now, bool is_late)
 {
     if (const auto starts_at = current ? current->starts_at : approved.starts_at;
-        starts_at && *starts_at <= now && !is_meant_after_start(post, approved))
+        starts_at && *starts_at <= now && !is_scheduled_after_start(post, approved))
         return "show_began";
     if (current && current->is_cancelled)
         return "show_cancelled";
@@ -225,39 +226,40 @@ std::string_view find_blocking_reason(const post& post, const post_facts& approv
     if (!current)
         return "subject_gone";
     auto changes = changed_material_facts(approved, *current);
-    if (is_meant_after_start(post, approved) && current->prices.empty()) // the sale has ended by itself
+    if (is_scheduled_after_start(post, approved) && current->prices.empty()) // the sale has ended by itself
         std::erase(changes, "price");
-    if (!changes.empty() && (!post.skips_reapproval || is_made_untrue(post, approved, *current)))
+    if (!changes.empty() &&
+        (!post.skips_reapproval || is_contradicted_by_new_facts(post, approved, *current)))
         return "facts_changed";
     return is_late && post.late_policy == "ask" ? "late" : "";
 }
 
-void hold_or_skip_post(db::transaction& tx, post post, std::string_view obstacle, base::time_point now)
+void hold_or_skip_post(db::transaction& tx, post post, std::string_view blocking_reason, base::time_point now)
 {
-    using texts::say;
-    const bool is_missed =
-        obstacle == "show_began" || obstacle == "show_cancelled" || obstacle == "late_skipped";
+    using texts::msg;
+    const bool is_missed = blocking_reason == "show_began" || blocking_reason == "show_cancelled" ||
+                           blocking_reason == "late_skipped";
     post.state = is_missed ? post_state::done : post_state::held;
     tx.exec(update_post_sending_state, post.post_id, post.state,
-        is_missed ? std::nullopt : std::optional(std::string(obstacle)));
+        is_missed ? std::nullopt : std::optional(std::string(blocking_reason)));
     if (is_missed)
-        tx.exec(update_placements_missed, post.post_id, std::string(obstacle));
+        tx.exec(update_placements_missed, post.post_id, std::string(blocking_reason));
     const auto text =
-        obstacle == "show_began"
-            ? say("The post about “{title}” was not published because the event has already started.")
-        : obstacle == "late_skipped"
-            ? say("The post about “{title}” missed its scheduled time and was skipped, as you requested.")
-        : obstacle == "subject_gone" || obstacle == "show_cancelled"
-            ? say("“{title}” is cancelled or no longer on sale, so the post was not published.")
-        : obstacle == "late"
-            ? say("The post about “{title}” missed its scheduled time. Publish it now or cancel it.")
-            : say("The price, time or venue of “{title}” has changed since you approved the post. Review the "
+        blocking_reason == "show_began"
+            ? msg("The post about “{title}” was not published because the event has already started.")
+        : blocking_reason == "late_skipped"
+            ? msg("The post about “{title}” missed its scheduled time and was skipped, as you requested.")
+        : blocking_reason == "subject_gone" || blocking_reason == "show_cancelled"
+            ? msg("“{title}” is cancelled or no longer on sale, so the post was not published.")
+        : blocking_reason == "late"
+            ? msg("The post about “{title}” missed its scheduled time. Publish it now or cancel it.")
+            : msg("The price, time or venue of “{title}” has changed since you approved the post. Review the "
                   "post and approve it again.");
     notify_approvers(tx, post,
         events::notification_requested(events::sender::school(), {},
             "stopped/" + base::to_string(post.post_id) + "/" + base::to_iso8601(now),
-            obstacle == "facts_changed" ? say("A post is awaiting approval")
-                                        : say("A post was not published"),
+            blocking_reason == "facts_changed" ? msg("A post is awaiting approval")
+                                               : msg("A post was not published"),
             text, {{"title", post.subject_title}}));
 }
 
@@ -286,13 +288,13 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
     const auto late_at = db::get<base::time_point>(due[0], "late_at");
     const auto current = load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id);
     const auto approved = db::get<std::string>(due[0], "approved_facts");
-    const auto obstacle = find_blocking_reason(
+    const auto blocking_reason = find_blocking_reason(
         *post, approved.empty() ? post_facts() : parse_stored_facts(approved), current, now, late_at <= now);
     metrics::get_counter("coursegate_posts_due_total", "Due posts processed, by outcome",
-        {{"outcome", obstacle.empty() ? "requested" : std::string(obstacle)}})
+        {{"outcome", blocking_reason.empty() ? "requested" : std::string(blocking_reason)}})
         .increment();
-    if (!obstacle.empty() || !current) {
-        hold_or_skip_post(tx, *post, obstacle, now);
+    if (!blocking_reason.empty() || !current) {
+        hold_or_skip_post(tx, *post, blocking_reason, now);
         return;
     }
     for (const auto& channel_id :
@@ -301,8 +303,9 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
     auto not_after = current->starts_at > now ? current->starts_at : std::nullopt;
     if (post->late_policy != "send")
         not_after = std::min(late_at, not_after.value_or(late_at));
-    const auto asked = tx.exec(update_placements_asked, post_id, facts_to_json(*current).dump(), not_after);
-    for (const auto& l : db::read_all<requested_placement>(asked)) {
+    const auto requested_rows =
+        tx.exec(update_placements_asked, post_id, facts_to_json(*current).dump(), not_after);
+    for (const auto& l : db::read_all<requested_placement>(requested_rows)) {
         publish_post_event(tx, l, build_post_event(ctx, *post, l, current));
         save_placement_facts(tx, l, *current, false, true);
     }
@@ -322,9 +325,9 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
     for (const auto& row : tx.exec(select_scheduled_post, post_id)) { // asked now, there is time to answer
         const auto now = db::get<base::time_point>(row, "now");
         const auto approved = parse_stored_facts(db::get<std::string>(row, "approved_facts"));
-        if (const auto obstacle = find_blocking_reason(*post, approved, current, now, false);
-            obstacle == "facts_changed")
-            hold_or_skip_post(tx, *post, obstacle, now);
+        if (const auto blocking_reason = find_blocking_reason(*post, approved, current, now, false);
+            blocking_reason == "facts_changed")
+            hold_or_skip_post(tx, *post, blocking_reason, now);
     }
     const auto json = current ? std::optional(facts_to_json(*current).dump()) : std::nullopt;
     for (const auto& row : tx.exec(select_outdated_placements, post_id, json)) {
@@ -341,10 +344,10 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
         if (placement.state != placement_state::requested || !current ||
             !changed_material_facts(last, *current).empty())
             event.not_after = now;
-        const bool has_news = !is_past || db::get<bool>(row, "is_stale");
-        if (has_news && db::get<bool>(row, "is_channel_gone") && !event.is_withdrawn)
+        const bool has_changes = !is_past || db::get<bool>(row, "is_stale");
+        if (has_changes && db::get<bool>(row, "is_channel_gone") && !event.is_withdrawn)
             reject_edit(tx, *post, placement, event, now);
-        else if (has_news)
+        else if (has_changes)
             publish_post_event(tx, placement, event);
         // A show that has ended stays followed: one that did not take place may still get a new date.
         save_placement_facts(tx, placement, current.value_or(last), !current, !event.is_withdrawn);

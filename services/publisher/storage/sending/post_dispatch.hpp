@@ -25,9 +25,9 @@ struct publish_context
 struct sending_work
 {
     std::optional<double> seconds_to_next{}; // until the next approved post; 0 or less: a post is due
-    bool has_awaited = false;                // telegram-bot owes a response
+    bool has_pending_placements = false;     // telegram-bot owes a response
     bool has_stale = false;                  // a post that is published was corrected or cancelled
-    bool has_followed = false;               // a post that is published follows its facts
+    bool has_posts_following_facts = false;  // a post that is published follows its facts
 };
 sending_work poll_sending_work(db::transaction& tx);
 

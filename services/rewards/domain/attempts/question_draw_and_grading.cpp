@@ -13,55 +13,56 @@
 
 namespace coursegate::rewards {
 
-student_answer validate_answer(const question& to, student_answer sent)
+student_answer validate_answer(const question& question, student_answer sent)
 {
-    if (!to.is_multiple_choice()) {
-        if (!sent.picked.empty())
+    if (!question.is_multiple_choice()) {
+        if (!sent.selected_options.empty())
             throw site::invalid("selected_options", "This question has no options. Send `text`.");
         sent.text = site::validate_line(sent.text, "text", max_answer_length);
         return sent;
     }
     if (!sent.text.empty())
         throw site::invalid("text", "This question has options. Send `selected_options`.");
-    std::sort(sent.picked.begin(), sent.picked.end());
-    sent.picked.erase(std::unique(sent.picked.begin(), sent.picked.end()), sent.picked.end());
-    for (const auto index : sent.picked)
-        site::validate_range(index, "selected_options", 0, std::ssize(to.options) - 1);
-    if (to.kind == question_kind::one && sent.picked.size() > 1)
+    std::sort(sent.selected_options.begin(), sent.selected_options.end());
+    sent.selected_options.erase(
+        std::unique(sent.selected_options.begin(), sent.selected_options.end()), sent.selected_options.end());
+    for (const auto index : sent.selected_options)
+        site::validate_range(index, "selected_options", 0, std::ssize(question.options) - 1);
+    if (question.kind == question_kind::one && sent.selected_options.size() > 1)
         throw site::invalid("selected_options", "This question accepts only one option.");
     return sent;
 }
 
-input::error_message clarifying_question(const question& to, const student_answer& given)
+input::error_message clarifying_question(const question& question, const student_answer& answer)
 {
-    if (to.kind != question_kind::number || given.empty())
+    if (question.kind != question_kind::number || answer.empty())
         return {};
-    if (!parse_decimal(given.text))
-        return error_message(texts::say(
+    if (!parse_decimal(answer.text))
+        return error_message(texts::msg(
             "This is not a number. Enter one like 1500 or 0.25, without units, or clear the field."));
-    return ambiguous_number_error(given.text);
+    return ambiguous_number_error(answer.text);
 }
 
-bool is_correct_answer(const question& to, const student_answer& given)
+bool is_correct_answer(const question& question, const student_answer& answer)
 {
-    if (given.empty())
+    if (answer.empty())
         return false;
-    if (to.kind == question_kind::text)
-        return std::ranges::any_of(to.options, [&](const option& option) {
-            return is_same_text(given.text, option.text, to.is_case_sensitive);
+    if (question.kind == question_kind::text)
+        return std::ranges::any_of(question.options, [&](const option& option) {
+            return is_same_text(answer.text, option.text, question.is_case_sensitive);
         });
-    if (to.kind == question_kind::number)
-        return std::ranges::any_of(number_readings(given.text), [&](const auto& reading) {
-            return std::ranges::any_of(to.options,
+    if (question.kind == question_kind::number)
+        return std::ranges::any_of(number_readings(answer.text), [&](const auto& reading) {
+            return std::ranges::any_of(question.options,
                 [&](const option& option) { return is_same_number(reading, option.text, option.tolerance); });
         });
     std::vector<std::int64_t> right;
-    for (std::size_t i = 0; i < to.options.size(); ++i)
-        if (to.options[i].is_correct)
+    for (std::size_t i = 0; i < question.options.size(); ++i)
+        if (question.options[i].is_correct)
             right.push_back(static_cast<std::int64_t>(i));
-    if (to.kind == question_kind::one)
-        return std::find(right.begin(), right.end(), given.picked.front()) != right.end();
-    return given.picked == right;
+    if (question.kind == question_kind::one)
+        return std::find(right.begin(), right.end(), answer.selected_options.front()) != right.end();
+    return answer.selected_options == right;
 }
 
 std::vector<question> pick_random_questions(

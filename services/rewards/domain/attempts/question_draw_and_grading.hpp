@@ -17,33 +17,34 @@ inline constexpr std::size_t max_answer_length = 500; // characters
 // A student's answer. An empty answer clears the previous one.
 struct student_answer
 {
-    std::vector<std::int64_t> picked{}; // one, several: indexes of the options as they were drawn, ascending
-    std::string text{};                 // text, number
+    std::vector<std::int64_t>
+        selected_options{}; // one, several: indexes of the options as they were drawn, ascending
+    std::string text{};     // text, number
 
-    bool empty() const { return picked.empty() && text.empty(); }
+    bool empty() const { return selected_options.empty() && text.empty(); }
     bool operator==(const student_answer&) const = default;
 };
 
 // The answer as it is stored. Throws request_error naming "picked" or "text" if the question can't have this answer.
-student_answer validate_answer(const question& to, student_answer sent);
+student_answer validate_answer(const question& question, student_answer sent);
 
 // What to ask a student whose number has no reading, or two. Empty for any other answer. It does not depend on the
 // correct answer, so it gives nothing away.
-input::error_message clarifying_question(const question& to, const student_answer& given);
+input::error_message clarifying_question(const question& question, const student_answer& answer);
 
 // `several` needs all correct options and no other. If a number still has two readings, because the time ran out,
 // either counts.
-bool is_correct_answer(const question& to, const student_answer& given);
+bool is_correct_answer(const question& question, const student_answer& answer);
 
-// Rounded down, so that the percent reaches a passing score exactly when the attempt is passed. `of` > 0.
-constexpr int percent_correct(int correct_count, int of)
+// Rounded down, so that the percent reaches a passing score exactly when the attempt is passed. `question_count` > 0.
+constexpr int percent_correct(int correct_count, int question_count)
 {
-    return correct_count * 100 / of;
+    return correct_count * 100 / question_count;
 }
 // The fewest correct answers that reach the passing score.
-constexpr int correct_answers_needed(int pass_percent, int of)
+constexpr int correct_answers_needed(int pass_percent, int question_count)
 {
-    return (pass_percent * of + 99) / 100;
+    return (pass_percent * question_count + 99) / 100;
 }
 
 // Up to `limit` of the questions, in random order, with options in their `order`. The same seed gives the same draw.

@@ -46,7 +46,7 @@ struct exam_attempt
 struct answered_question
 {
     question content{};
-    student_answer given{};
+    student_answer answer{};
     std::int64_t version = 0; // of the write that brought the answer; 0: no answer yet
 };
 

@@ -22,7 +22,7 @@ struct issuance_state
     std::vector<std::string> missing{};
     std::optional<base::uuid> order_id{};
     bool is_refunded = false; // a refund has revoked it
-    bool is_key_stolen = false;
+    bool is_key_compromised = false;
     std::optional<bool> is_past_graduate{};
 };
 

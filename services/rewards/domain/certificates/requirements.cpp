@@ -72,9 +72,9 @@ issuance_forecast compute_issuance_forecast(
             update_longest_name(out, student.name);
         const auto missing = missing_requirements(definition, student);
         if (student.has_certificate)
-            ++out.already;
+            ++out.already_issued;
         else if (missing.empty())
-            ++out.at_once;
+            ++out.eligible_now;
         else {
             out.without_account += missing.front() == requirement::account ? 1 : 0;
             out.without_exam += missing.front() == requirement::exam ? 1 : 0;
@@ -89,7 +89,7 @@ std::string validate_holder_name(std::string_view text, const std::string& field
 {
     auto name = site::validate_line(text, field, max_holder_name_length, 1);
     if (!input::is_person_name(name))
-        throw site::invalid(field, input::error_message{std::string(texts::say(
+        throw site::invalid(field, input::error_message{std::string(texts::msg(
                                        "Enter the name using letters only, with no digits or symbols."))});
     return name;
 }

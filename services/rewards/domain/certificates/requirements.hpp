@@ -65,20 +65,21 @@ std::vector<requirement> missing_requirements(
 // What enabling a template would do now. Each person is in one count, by the first thing that is missing.
 struct issuance_forecast
 {
-    int at_once = 0;
+    int eligible_now = 0;
     int without_account = 0;
     int without_exam = 0;
     int without_purchase = 0;
     int without_name = 0;
-    int already = 0;                          // have this template's certificate
-    std::string longest_name;                 // among all students of the courses; empty: nobody has a name
-    std::vector<std::int64_t> unfinishable{}; // the template's courses that have no lesson with graded steps
+    int already_issued = 0;   // have this template's certificate
+    std::string longest_name; // among all students of the courses; empty: nobody has a name
+    std::vector<std::int64_t>
+        unfinishable_courses{}; // the template's courses that have no lesson with graded steps
 };
 
 // Makes `name` the forecast's longest name if it is longer, and is valid for a certificate.
 void update_longest_name(issuance_forecast& forecast, const std::string& name);
 
-// Fills everything but `unfinishable`.
+// Fills everything but `unfinishable_courses`.
 issuance_forecast compute_issuance_forecast(
     const certificate_template& definition, const std::vector<candidate>& all);
 

@@ -10,10 +10,10 @@ namespace {
 
 using pem_buffer = std::unique_ptr<BIO, decltype(&BIO_free)>;
 
-void require_openssl_success(bool has_worked, const char* what)
+void require_openssl_success(bool has_succeeded, const char* operation)
 {
-    if (!has_worked)
-        throw std::runtime_error(std::string("OpenSSL could not ") + what);
+    if (!has_succeeded)
+        throw std::runtime_error(std::string("OpenSSL could not ") + operation);
 }
 
 pem_buffer pem_reader(std::string_view pem)

@@ -149,16 +149,17 @@ void mark_correct_options(
 {
     for (const auto position : right)
         draft.parsed.options[position].is_correct = true;
-    const bool is_b = input::fold_for_comparison(answer) == "b" ||
-                      (input::fold_for_comparison(answer) == "в" && draft.parsed.options.size() > 2);
+    const bool is_ambiguous_letter =
+        input::fold_for_comparison(answer) == "b" ||
+        (input::fold_for_comparison(answer) == "в" && draft.parsed.options.size() > 2);
     if (right.empty())
         draft.error = {
             std::string(
-                is_b
-                    ? texts::say(
+                is_ambiguous_letter
+                    ? texts::msg(
                           "The answer “{answer}” could be the Latin B or the Cyrillic В. Use the same letter as the "
                           "option.")
-                    : texts::say("The answer “{answer}” does not match any option.")),
+                    : texts::msg("The answer “{answer}” does not match any option.")),
             {{"answer", input::clean_text(answer)}}};
 }
 
@@ -168,7 +169,7 @@ void set_short_answer(question_draft& draft, std::string_view answer)
     set_accepted_answers(draft.parsed, {parts.begin(), parts.end()});
     if (draft.parsed.kind == question_kind::number && may_be_number_list(answer))
         draft.reject(
-            {std::string(texts::say(
+            {std::string(texts::msg(
                  "“{answer}” could be one number or several. Remove the separators, or create a short-answer question.")),
                 {{"answer", std::string(answer)}}});
 }

@@ -34,8 +34,8 @@ std::string decode_entity(std::string_view name)
 // Up to the first space. Empty if the tag has no such attribute.
 std::string_view attribute_value(std::string_view tag, const std::string& name)
 {
-    const auto at = tag.find(" " + name + "=");
-    const auto value = at == tag.npos ? "" : base::trimmed(tag.substr(at + name.size() + 2), "\"'");
+    const auto offset = tag.find(" " + name + "=");
+    const auto value = offset == tag.npos ? "" : base::trimmed(tag.substr(offset + name.size() + 2), "\"'");
     return value.substr(0, value.find_first_of("\"' >"));
 }
 
@@ -87,8 +87,8 @@ class html_reader
 public:
     html_reader(std::string_view html, html_rules rules) : rest_(html), rules_(rules)
     {
-        for (auto at = html.find("</"); at != html.npos; at = html.find("</", at + 2))
-            closed_tags_.insert(tag_name(html.substr(at + 2)));
+        for (auto offset = html.find("</"); offset != html.npos; offset = html.find("</", offset + 2))
+            closed_tags_.insert(tag_name(html.substr(offset + 2)));
         while (!rest_.empty())
             if (!consume_tag() && !consume_entity())
                 consume_byte();
@@ -195,11 +195,11 @@ private:
     void close_element(const std::string& name)
     {
         if ((name == "sup" || name == "sub") && index_at_ != text.npos) {
-            const auto at = std::exchange(index_at_, text.npos);
-            auto index = std::string_view(text).substr(at);
-            if (text.find_first_of("+-*/ ", at + 1) != text.npos ||
+            const auto offset = std::exchange(index_at_, text.npos);
+            auto index = std::string_view(text).substr(offset);
+            if (text.find_first_of("+-*/ ", offset + 1) != text.npos ||
                 (!consume_digits(index).empty() && !index.empty()))
-                text.insert(at, "(").append(")"); // 2^(n-1), 2^(2n)
+                text.insert(offset, "(").append(")"); // 2^(n-1), 2^(2n)
         }
         else if ((name == "ol" || name == "ul") && !lists_.empty())
             lists_.pop_back();

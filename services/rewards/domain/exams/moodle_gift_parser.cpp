@@ -18,27 +18,27 @@ namespace coursegate::rewards {
 namespace {
 
 using base::trimmed;
-using texts::say;
+using texts::msg;
 
 // The first of `characters` at or after `from` that has no backslash before it.
 std::size_t find_unescaped(std::string_view text, std::string_view characters, std::size_t from = 0)
 {
-    for (auto at = from; at < text.size(); ++at)
-        if (text[at] == '\\')
-            ++at;
-        else if (characters.find(text[at]) != characters.npos)
-            return at;
+    for (auto offset = from; offset < text.size(); ++offset)
+        if (text[offset] == '\\')
+            ++offset;
+        else if (characters.find(text[offset]) != characters.npos)
+            return offset;
     return text.npos;
 }
 
 std::string unescape(std::string_view text)
 {
     std::string out;
-    for (std::size_t at = 0; at < text.size(); ++at) {
-        const bool is_escape = text[at] == '\\' && at + 1 < text.size() &&
-                               std::string_view("~=#{}:\\n").find(text[at + 1]) != text.npos;
-        at += is_escape ? 1 : 0;
-        out += is_escape && text[at] == 'n' ? '\n' : text[at];
+    for (std::size_t offset = 0; offset < text.size(); ++offset) {
+        const bool is_escape = text[offset] == '\\' && offset + 1 < text.size() &&
+                               std::string_view("~=#{}:\\n").find(text[offset + 1]) != text.npos;
+        offset += is_escape ? 1 : 0;
+        out += is_escape && text[offset] == 'n' ? '\n' : text[offset];
     }
     return out;
 }
@@ -176,12 +176,12 @@ public:
         if (!draft_.error.empty()) // the braces may be those of a formula
             return;
         if (open == text.npos)
-            draft_.error = error_message(say("The answers in curly braces are missing."));
+            draft_.error = error_message(msg("The answers in curly braces are missing."));
         else if (close == text.npos)
-            draft_.error = error_message(say("The closing brace is missing."));
+            draft_.error = error_message(msg("The closing brace is missing."));
         else if (find_unescaped(text, "{", open + 1) != text.npos)
             draft_.error = error_message(
-                say("There is more than one pair of braces. Separate questions with a blank line, and escape "
+                msg("There is more than one pair of braces. Separate questions with a blank line, and escape "
                     "braces in the text with a backslash."));
         else
             read_answers(trimmed(text.substr(open + 1, close - open - 1)), !trimmed(after).empty());
@@ -204,15 +204,15 @@ private:
         const bool is_true = word == "t" || word == "true";
         const bool is_missing_word = is_gap && word == strip_feedback(inside); // "A dream came {true} today."
         if (inside.empty())
-            reject(say("Essay questions are not supported. Exams are graded automatically."));
+            reject(msg("Essay questions are not supported. Exams are graded automatically."));
         else if (is_cloze_gap(inside))
-            reject(say("Embedded answers (Cloze) are not supported. Rewrite the gap in the GIFT format."));
+            reject(msg("Embedded answers (Cloze) are not supported. Rewrite the gap in the GIFT format."));
         else if ((is_true || word == "f" || word == "false") && !is_missing_word)
-            draft_.parsed.options = {{labels_.yes, is_true}, {labels_.no, !is_true}};
+            draft_.parsed.options = {{labels_.true_label, is_true}, {labels_.false_label, !is_true}};
         else if (consume_prefix(inside, "#"))
             read_numbers(parse_gift_answers(trimmed(inside), true));
         else if (has_stray_equals_sign(inside))
-            reject(say(
+            reject(msg(
                 "An option or its feedback contains “=”, which starts another correct option. Put a backslash before it."));
         else if (find_unescaped(inside, "~") != inside.npos)
             read_options(parse_gift_answers(inside));
@@ -229,7 +229,7 @@ private:
             const auto number = parse_numeric_answer(answer.text);
             if (answer.percent >= 100 &&
                 std::ranges::any_of(wrong, [&](const auto& o) { return ranges_overlap(o, number); }))
-                reject(say("The correct range overlaps an earlier answer that earns fewer points."));
+                reject(msg("The correct range overlaps an earlier answer that earns fewer points."));
             (answer.percent >= 100 ? draft_.parsed.options : wrong).push_back(number);
         }
     }
@@ -237,19 +237,21 @@ private:
     void read_options(const std::vector<gift_answer>& answers)
     {
         auto& question = draft_.parsed;
-        const auto whole = std::ranges::count_if(answers, [](const auto& a) { return a.percent >= 100; });
+        const auto full_credit_count =
+            std::ranges::count_if(answers, [](const auto& a) { return a.percent >= 100; });
         double total = 0;
         for (const auto& answer : answers) {
             total += std::max(answer.percent, 0.0);
             if (!answer.text.empty()) // "~=a" begins with an empty option
-                question.options.push_back(
-                    {to_plain_text(answer.text), whole > 0 ? answer.percent >= 100 : answer.percent > 0});
+                question.options.push_back({to_plain_text(answer.text),
+                    full_credit_count > 0 ? answer.percent >= 100 : answer.percent > 0});
         }
-        if (whole == 0 || (whole == 1 && std::ranges::all_of(answers, &gift_answer::is_tilde)))
+        if (full_credit_count == 0 ||
+            (full_credit_count == 1 && std::ranges::all_of(answers, &gift_answer::is_tilde)))
             question.kind = question_kind::several;
         constexpr double rounding = 4; // six times 16%
-        if (whole == 0 && total > 0 && std::abs(total - 100) > rounding)
-            reject(say("The weights of the correct options must add up to 100%."));
+        if (full_credit_count == 0 && total > 0 && std::abs(total - 100) > rounding)
+            reject(msg("The weights of the correct options must add up to 100%."));
         keep_option_references(draft_);
     }
 
@@ -258,7 +260,7 @@ private:
         draft_.parsed.kind = question_kind::text;
         if (answers.size() > 1 &&
             std::ranges::all_of(answers, [](const auto& a) { return contains_any(a.text, {"->"}); }))
-            reject(say("Matching questions are not supported."));
+            reject(msg("Matching questions are not supported."));
         for (const auto& a : answers)
             if (a.percent >= 100)
                 draft_.parsed.options.push_back({read_short_answer(a.text), true});
@@ -272,7 +274,7 @@ private:
             if (c == '*' && out.ends_with('\\'))
                 out.pop_back();
             else if (c == '*')
-                reject(say(
+                reject(msg(
                     "In Moodle, * in an answer matches any text. List the accepted answers, or put a backslash before a literal asterisk."));
             out += c;
         }
@@ -311,8 +313,9 @@ std::vector<question_draft> parse_moodle_gift(std::string_view text, const true_
         }
         has_gap = false;
         out.back().source.append(line).append("\n");
-        for (auto at = find_unescaped(line, "{}"); at != line.npos; at = find_unescaped(line, "{}", at + 1))
-            is_in_braces = line[at] == '{';
+        for (auto offset = find_unescaped(line, "{}"); offset != line.npos;
+            offset = find_unescaped(line, "{}", offset + 1))
+            is_in_braces = line[offset] == '{';
     }
     for (auto& d : out)
         gift_question_parser(d, labels).parse_gift_question(trimmed(d.source));

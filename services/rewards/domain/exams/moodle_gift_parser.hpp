@@ -12,8 +12,8 @@ namespace coursegate::rewards {
 // The two options of a question that ends in {T} or {F}.
 struct true_false_labels
 {
-    std::string yes = "True";
-    std::string no = "False";
+    std::string true_label = "True";
+    std::string false_label = "False";
 };
 
 // Names, categories, comments and feedback are excluded. An answer with a part of the points is a correct one only

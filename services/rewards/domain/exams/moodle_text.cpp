@@ -24,7 +24,7 @@ std::string moodle_markdown_to_text(std::string text, bool marks_emphasis, quest
         }
         catch (const site::request_error&) {
             draft.reject(
-                error_message(texts::say("The Markdown in this question is too long or too complex.")));
+                error_message(texts::msg("The Markdown in this question is too long or too complex.")));
         }
     }
     // Moodle's Markdown allows tags, which ours has left as text. Beside code they are likely to be its subject.

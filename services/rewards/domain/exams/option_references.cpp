@@ -32,13 +32,13 @@ std::string folded_label(option_order order, std::size_t index)
     return input::fold_for_comparison(option_label(order, index));
 }
 
-bool speaks_of_options(std::string_view words)
+bool mentions_options(std::string_view words)
 {
     return contains_any(words, {" option", " answer", " choice", " correct ", " вариант", " ответ", " пункт",
                                    " верн", " варіант", " відповід", " правильн"});
 }
 
-bool speaks_of_position(std::string_view words)
+bool mentions_position(std::string_view words)
 {
     if (words.ends_with(" above ") || words.ends_with(" below "))
         return std::ranges::count(words, ' ') > 2; // alone, it is an exercise on prepositions
@@ -49,9 +49,8 @@ bool speaks_of_position(std::string_view words)
                 " вышеназ", " нижепереч", " перечисленн", " первые два ", " первое и ", " первый и ",
                 " вищезаз", " вищепере", " вищевк", " вищенав", " перелічен", " перерахован", " перші дв"}))
         return true;
-    return (speaks_of_options(words) ||
-               contains_any(words, {" both ", " neither ", " none ", " все ", " оба ", " ничего ", " усі ",
-                                       " всі ", " обидв"})) &&
+    return (mentions_options(words) || contains_any(words, {" both ", " neither ", " none ", " все ", " оба ",
+                                                               " ничего ", " усі ", " всі ", " обидв"})) &&
            contains_any(words, {" above ", " below ", " previous ", " next ", " first ", " second ",
                                    " third ", " last ", " выше ", " ниже ", " предыдущ", " перв", " втор",
                                    " последн", " вище ", " нижче ", " попередн", " перш", " останн"});
@@ -78,8 +77,8 @@ bool cites_labels(const question& question, std::size_t index, option_order orde
     const auto words =
         spaced_words(split(question.options[index].text, "\n")[0]); // further lines are mostly code
     const bool is_short = std::ranges::count(words, ' ') <= 5;
-    const bool has_cue =
-        speaks_of_options(words) ||
+    const bool has_reference_word =
+        mentions_options(words) ||
         contains_any(words, {" both ", " neither ", " only ", " same as ", " except ", " оба ", " только ",
                                 " кроме ", " обидв", " лише ", " тільки ", " крім "});
     int cited = 0;
@@ -92,8 +91,9 @@ bool cites_labels(const question& question, std::size_t index, option_order orde
     if (lists_statements(question.text, order) && !is_own_order)
         return false;
     if (order == option_order::digits && !is_own_order)
-        return cited > 1 && (has_cue || (is_short && contains_any(words, {" and ", " и ", " і ", " та "})));
-    return cited > 1 || (cited == 1 && has_cue && is_short);
+        return cited > 1 &&
+               (has_reference_word || (is_short && contains_any(words, {" and ", " и ", " і ", " та "})));
+    return cited > 1 || (cited == 1 && has_reference_word && is_short);
 }
 
 // GIFT and Stepik have no labels, so authors type them into the options.
@@ -111,34 +111,35 @@ bool has_typed_labels(const question& question, option_order order)
 
 } // namespace
 
-option_order detect_option_order(const question& question, option_order own)
+option_order detect_option_order(const question& question, option_order declared_order)
 {
     if (!question.is_multiple_choice() || question.options.size() < 2 ||
         question.options.size() > max_options)
         return option_order::shuffled;
     if (std::ranges::any_of(labelled_orders, [&](auto order) { return has_typed_labels(question, order); }))
         return option_order::fixed;
-    const auto asked = spaced_words(question.text);
+    const auto question_words = spaced_words(question.text);
     for (const auto order : labelled_orders)
         for (std::size_t n = 0; n < question.options.size(); ++n)
-            if (cites_labels(question, n, order, order == own) || names_label(asked, folded_label(order, n)))
-                return own == option_order::fixed ? order : own;
+            if (cites_labels(question, n, order, order == declared_order) ||
+                names_label(question_words, folded_label(order, n)))
+                return declared_order == option_order::fixed ? order : declared_order;
     const bool has_position =
-        contains_any(asked, {" first option", " last option", " первый вариант", " последний вариант",
-                                " перший варіант", " останній варіант"}) ||
+        contains_any(question_words, {" first option", " last option", " первый вариант",
+                                         " последний вариант", " перший варіант", " останній варіант"}) ||
         std::ranges::any_of(question.options,
-            [](const option& option) { return speaks_of_position(spaced_words(option.text)); });
-    return has_position ? own : option_order::shuffled;
+            [](const option& option) { return mentions_position(spaced_words(option.text)); });
+    return has_position ? declared_order : option_order::shuffled;
 }
 
 void keep_option_references(question_draft& draft, const std::vector<std::string>& labels)
 {
     auto& question = draft.parsed;
-    auto own = option_order::fixed;
+    auto declared_order = option_order::fixed;
     for (const auto order : labelled_orders)
         if (labels.size() > 1 && labels[1] == folded_label(order, 1)) // the first letters look alike
-            own = order;
-    question.order = detect_option_order(question, own);
+            declared_order = order;
+    question.order = detect_option_order(question, declared_order);
     if (question.order == option_order::shuffled || question.order == option_order::fixed)
         return;
     bool has_gap = !std::ranges::is_partitioned(
@@ -147,7 +148,7 @@ void keep_option_references(question_draft& draft, const std::vector<std::string
         has_gap = has_gap || option_letter_index(labels[n]).value_or(n) != n;
     if (has_gap)
         draft.reject(error_message(
-            texts::say("An option refers to other options, but one is missing or out of order.")));
+            texts::msg("An option refers to other options, but one is missing or out of order.")));
 }
 
 } // namespace coursegate::rewards

@@ -27,12 +27,12 @@ constexpr auto question_keywords = std::to_array<std::string_view>({"Question", 
 bool parse_keyword_line(std::string_view text, pasted_line& out)
 {
     for (const std::string_view sign : {":", " - ", " — ", " – ", "\n"}) {
-        const auto at = std::min(text.find(sign), text.size());
-        const auto word = at < 60 ? input::fold_for_comparison(text.substr(0, at)) : "";
+        const auto offset = std::min(text.find(sign), text.size());
+        const auto word = offset < 60 ? input::fold_for_comparison(text.substr(0, offset)) : "";
         if (std::ranges::count(answer_keywords, word) + std::ranges::count(remark_keywords, word) == 0)
             continue;
         out.kind = std::ranges::count(answer_keywords, word) > 0 ? line_kind::answer : line_kind::remark;
-        out.text = trimmed(text.substr(std::min(at + sign.size(), text.size())));
+        out.text = trimmed(text.substr(std::min(offset + sign.size(), text.size())));
         return true;
     }
     return false;
@@ -53,10 +53,10 @@ bool parse_labelled_line(std::string_view text, pasted_line& out)
     const char sign = text.empty() ? '\0' : text[0];
     const bool has_sign = sign == ')' || (!is_in_brackets && (sign == '.' || (sign == ':' && is_named)));
     text.remove_prefix(has_sign ? 1 : 0);
-    const bool is_glued = !text.empty() && text[0] != ' '; // "3.14" and "a.move_or_drop()" are no labels
+    const bool lacks_space = !text.empty() && text[0] != ' '; // "3.14" and "a.move_or_drop()" are no labels
     if (is_named || has_number_sign ? !is_number && sign != ':' : !has_sign)
         return false;
-    if (sign == '.' && is_glued && static_cast<unsigned char>(text[0]) < 0x80 &&
+    if (sign == '.' && lacks_space && static_cast<unsigned char>(text[0]) < 0x80 &&
         !(is_number && text[0] >= 'A' && text[0] <= 'Z'))
         return false;
     const auto key = input::fold_for_comparison(label);
@@ -109,11 +109,11 @@ pasted_line classify_line(std::string_view source)
     auto line = input::clean_text(source);
     if (parse_checkbox_line(line, out))
         return out;
-    const auto whole = line;
+    const auto original_line = line;
     const bool is_bold = line.starts_with("**") && line.ends_with("**");
     const bool is_marked = strip_correct_mark(line);
-    if (whole.starts_with(line))
-        out.trailing_mark = whole.substr(line.size());
+    if (original_line.starts_with(line))
+        out.trailing_mark = original_line.substr(line.size());
     line = strip_markdown(line);
     std::string_view text = line;
     if (text.find_first_not_of("-_=") == text.npos) // nothing, or a rule between questions

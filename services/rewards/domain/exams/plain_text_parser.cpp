@@ -27,23 +27,23 @@ void add_lettered_options(std::vector<pasted_line>& options, pasted_line line)
     const std::string all = line.text;
     std::size_t begin = 0;
     int depth = 0;
-    for (std::size_t at = 0; at < all.size() && line.sign == ')'; ++at) {
-        depth = std::max(0, depth + (all[at] == '(') - (all[at] == ')'));
-        if (all[at] != ' ' || depth > 0)
+    for (std::size_t offset = 0; offset < all.size() && line.sign == ')'; ++offset) {
+        depth = std::max(0, depth + (all[offset] == '(') - (all[offset] == ')'));
+        if (all[offset] != ' ' || depth > 0)
             continue;
-        const auto rest = std::string_view(all).substr(at + 1);
+        const auto rest = std::string_view(all).substr(offset + 1);
         const auto letter = first_character(rest);
         if (!rest.substr(letter.size()).starts_with(") "))
             continue;
         const auto label = input::fold_for_comparison(letter);
         if (option_letter_index(label) != option_letter_index(line.label).value_or(0) + 1)
             continue;
-        line.text = trimmed(std::string_view(all).substr(begin, at - begin), " ;,");
+        line.text = trimmed(std::string_view(all).substr(begin, offset - begin), " ;,");
         options.push_back(line);
         options.back().trailing_mark.clear();
         line.label = label;
         line.is_marked = line.has_star = false;
-        begin = at + letter.size() + 2;
+        begin = offset + letter.size() + 2;
     }
     line.text = trimmed(std::string_view(all).substr(begin));
     options.push_back(std::move(line));
@@ -108,10 +108,10 @@ bool resumes_options(const raw_question& question, const pasted_line& before, co
 }
 
 // Text between bullets looks like the beginning of another question, which takes the remaining options.
-bool is_rest_of(const raw_question& question, const raw_question& next)
+bool is_continuation_of(const raw_question& question, const raw_question& next)
 {
-    const auto has_bullets = [](const raw_question& one) {
-        return !one.options.empty() && one.options[0].kind == line_kind::bulleted;
+    const auto has_bullets = [](const raw_question& candidate) {
+        return !candidate.options.empty() && candidate.options[0].kind == line_kind::bulleted;
     };
     if (!has_bullets(question) || !has_bullets(next) || question.answer || !next.number.empty() ||
         next.source.starts_with('#') || contains_any(next.text, {"?"}) ||
@@ -149,12 +149,12 @@ void extract_inline_options(raw_question& question)
 {
     for (const std::string letter : {"a", "A", "а", "А"}) {
         std::vector<pasted_line> found;
-        const auto at =
+        const auto offset =
             std::min(question.text.find(" " + letter + ") "), question.text.find("\n" + letter + " "));
-        if (at == question.text.npos)
+        if (offset == question.text.npos)
             continue;
-        const auto rest = trimmed(std::string_view(question.text).substr(at));
-        if (question.text[at] == ' ')
+        const auto rest = trimmed(std::string_view(question.text).substr(offset));
+        if (question.text[offset] == ' ')
             add_lettered_options(found, classify_line(rest));
         else
             for (const auto line : split(rest, "\n")) {
@@ -167,7 +167,7 @@ void extract_inline_options(raw_question& question)
             }
         if (found.size() > 1) {
             question.options = std::move(found);
-            question.text.erase(at);
+            question.text.erase(offset);
             return;
         }
     }
@@ -182,49 +182,51 @@ void drop_list_punctuation(std::vector<pasted_line>& options)
             o.text.pop_back();
 }
 
-question_draft build_question_draft(raw_question entered)
+question_draft build_question_draft(raw_question raw)
 {
-    if (entered.options.empty())
-        extract_inline_options(entered);
-    drop_list_punctuation(entered.options);
+    if (raw.options.empty())
+        extract_inline_options(raw);
+    drop_list_punctuation(raw.options);
     question_draft out;
-    out.line = entered.line;
-    out.source = std::move(entered.source);
+    out.line = raw.line;
+    out.source = std::move(raw.source);
     auto& question = out.parsed;
-    question.text = std::move(entered.text);
+    question.text = std::move(raw.text);
     std::vector<std::string> labels;
-    const bool are_bullets = std::ranges::all_of(entered.options, &pasted_line::has_star);
-    for (auto& option : entered.options) {
+    const bool are_bullets = std::ranges::all_of(raw.options, &pasted_line::has_star);
+    for (auto& option : raw.options) {
         const bool is_correct = (!option.is_checkbox && strip_correct_mark(option.text)) ||
                                 option.is_marked || (option.has_star && !are_bullets);
         question.options.push_back({option.text, is_correct});
         if (!option.label.empty())
             labels.push_back(option.label);
     }
-    if (question.options.empty() && entered.answer)
-        set_short_answer(out, *entered.answer);
+    if (question.options.empty() && raw.answer)
+        set_short_answer(out, *raw.answer);
     else if (question.options.empty())
         out.error = error_message(
-            texts::say("This text is not followed by options such as “a) …” or by an “Answer: …” line."));
-    else if (entered.answer) {
-        const auto means = match_answer_to_options(*entered.answer, question.options, labels);
-        const bool is_own_label = std::ranges::count(labels, input::fold_for_comparison(*entered.answer)) > 0;
+            texts::msg("This text is not followed by options such as “a) …” or by an “Answer: …” line."));
+    else if (raw.answer) {
+        const auto matched_options = match_answer_to_options(*raw.answer, question.options, labels);
+        const bool is_own_label = std::ranges::count(labels, input::fold_for_comparison(*raw.answer)) > 0;
         for (auto& o : question.options)
             o.is_correct = false;
-        mark_correct_options(
-            out, is_own_label || means.by_text.empty() ? means.by_position : means.by_text, *entered.answer);
-        restore_false_marks(question, entered.options);
+        mark_correct_options(out,
+            is_own_label || matched_options.by_text.empty() ? matched_options.by_position
+                                                            : matched_options.by_text,
+            *raw.answer);
+        restore_false_marks(question, raw.options);
     }
-    else if (std::ranges::none_of(question.options, &option::is_correct) && !entered.options[0].is_checkbox)
+    else if (std::ranges::none_of(question.options, &option::is_correct) && !raw.options[0].is_checkbox)
         mark_starred_options(question.options);
     if (question.is_multiple_choice() && std::ranges::count(question.options, true, &option::is_correct) > 1)
         question.kind = question_kind::several;
-    out.reject(find_unsupported_content(entered.prose));
-    if (entered.has_unmarked_explanation)
-        out.reject(error_message(texts::say(
+    out.reject(find_unsupported_content(raw.prose));
+    if (raw.has_unmarked_explanation)
+        out.reject(error_message(texts::msg(
             "Text under an option may give the answer away. Begin it with “Explanation:” to leave it out, or move it to the option’s line.")));
-    if (entered.has_stray_text)
-        out.reject(error_message(texts::say(
+    if (raw.has_stray_text)
+        out.reject(error_message(texts::msg(
             "It is unclear which option some text or code belongs to. Indent it under its option, or move it above the options.")));
     keep_option_references(out, labels);
     return out;
@@ -245,7 +247,7 @@ std::map<std::string, std::string> parse_answer_key(std::string_view text)
         else
             answer->append(answer->empty() ? "" : ", ").append(letter);
     }
-    const bool is_whole = std::ranges::none_of(out, [](const auto& one) { return one.second.empty(); });
+    const bool is_whole = std::ranges::none_of(out, [](const auto& entry) { return entry.second.empty(); });
     return is_whole && out.size() > 1 ? out : std::map<std::string, std::string>();
 }
 
@@ -354,11 +356,11 @@ private:
     // The next line that is neither empty, text nor code.
     const pasted_line* peek_past_text()
     {
-        past_text_ = std::max(past_text_, at_ + 1);
-        while (past_text_ < lines_.size() &&
-               (lines_[past_text_].kind == line_kind::empty || lines_[past_text_].kind == line_kind::plain))
-            ++past_text_;
-        return past_text_ < lines_.size() ? &lines_[past_text_] : nullptr;
+        after_text_index_ = std::max(after_text_index_, at_ + 1);
+        while (after_text_index_ < lines_.size() && (lines_[after_text_index_].kind == line_kind::empty ||
+                                                        lines_[after_text_index_].kind == line_kind::plain))
+            ++after_text_index_;
+        return after_text_index_ < lines_.size() ? &lines_[after_text_index_] : nullptr;
     }
 
     // Whether the options of `question`, or its answer, go on after the text at the current line.
@@ -373,8 +375,8 @@ private:
         if (next->kind != last.kind)
             return false;
         if (next->kind == line_kind::bulleted)
-            return line.is_code && std::all_of(&line, next, [](const auto& one) {
-                return one.is_code || one.kind == line_kind::empty;
+            return line.is_code && std::all_of(&line, next, [](const auto& code_line) {
+                return code_line.is_code || code_line.kind == line_kind::empty;
             });
         if (next->kind == line_kind::numbered)
             return next->sign == last.sign && next->sign != question.sign &&
@@ -410,13 +412,13 @@ private:
             (peek_past_text() == nullptr || peek_past_text()->kind != line_kind::bulleted);
         const bool is_announced =
             last.text.empty() || last.text.ends_with(':') || contains_any(question.options[0].text, {"\n"});
-        const bool belongs = (line.is_code && (lines_[at_ - 1].is_code || is_announced)) || is_indented ||
-                             is_wrapped || does_question_resume(question, line);
-        if (!belongs && !line.is_code && !trimmed(line.source).starts_with("!["))
+        const bool is_continuation = (line.is_code && (lines_[at_ - 1].is_code || is_announced)) ||
+                                     is_indented || is_wrapped || does_question_resume(question, line);
+        if (!is_continuation && !line.is_code && !trimmed(line.source).starts_with("!["))
             return false;
-        if (!belongs && line.is_code && is_complete(question) && !points_to_code(question.text))
+        if (!is_continuation && line.is_code && is_complete(question) && !points_to_code(question.text))
             return false; // an example that explains the answer
-        if (belongs && (follows_gap || last.kind != line_kind::lettered) &&
+        if (is_continuation && (follows_gap || last.kind != line_kind::lettered) &&
             looks_like_explanation(last, line))
         {
             // Beside a short option, a long sentence is not its second half.
@@ -425,7 +427,7 @@ private:
                 return false;
             question.has_unmarked_explanation = true;
         }
-        question.has_stray_text = question.has_stray_text || !belongs;
+        question.has_stray_text = question.has_stray_text || !is_continuation;
         last.text.append("\n").append(line.is_code ? std::string_view(line.text) : line.source);
         return true;
     }
@@ -469,7 +471,7 @@ private:
 
     std::vector<pasted_line> lines_;
     std::size_t at_ = 0;
-    std::size_t past_text_ = 0;
+    std::size_t after_text_index_ = 0;
     bool is_in_remark_ = false;
 };
 
@@ -478,17 +480,17 @@ private:
 std::vector<question_draft> parse_question_lines(std::string_view text)
 {
     line_reader read(text);
-    std::vector<raw_question> whole;
+    std::vector<raw_question> merged;
     for (auto& question : read.questions)
-        if (!whole.empty() && is_rest_of(whole.back(), question)) {
-            whole.back().source += question.source;
-            whole.back().has_stray_text = true;
+        if (!merged.empty() && is_continuation_of(merged.back(), question)) {
+            merged.back().source += question.source;
+            merged.back().has_stray_text = true;
         }
         else
-            whole.push_back(std::move(question));
+            merged.push_back(std::move(question));
     std::vector<question_draft> out;
-    for (auto& entered : whole)
-        out.push_back(build_question_draft(std::move(entered)));
+    for (auto& raw : merged)
+        out.push_back(build_question_draft(std::move(raw)));
     return out;
 }
 

@@ -14,7 +14,7 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_drafts = 2 * max_questions; // headings and bad questions count, too
 
@@ -22,9 +22,9 @@ std::string normalize_line_endings(std::string_view text)
 {
     consume_prefix(text, "\xEF\xBB\xBF");
     std::string out;
-    for (std::size_t at = 0; at < text.size(); ++at)
-        if (text[at] != '\0' && text.substr(at, 2) != "\r\n")
-            out += text[at] == '\r' ? '\n' : text[at];
+    for (std::size_t offset = 0; offset < text.size(); ++offset)
+        if (text[offset] != '\0' && text.substr(offset, 2) != "\r\n")
+            out += text[offset] == '\r' ? '\n' : text[offset];
     return out;
 }
 
@@ -91,7 +91,7 @@ input::parse_result<std::string> decode_upload_to_utf8(std::string_view bytes)
 {
     for (const std::string_view sign : {"PK\x03\x04", "\xD0\xCF\x11\xE0", "%PDF", "{\\rtf"})
         if (bytes.starts_with(sign))
-            return {{}, error_message(say(
+            return {{}, error_message(msg(
                             "This is not a text file. Open it, copy the questions and paste them here, or "
                             "save the sheet as CSV."))};
     return {normalize_line_endings(input::decode_to_utf8(bytes).text)};
@@ -101,12 +101,12 @@ input::parse_result<parsed_questions> parse_questions(std::string_view text, con
 {
     const auto plain = normalize_line_endings(text);
     if (static_cast<std::size_t>(std::ranges::count(plain, '\n')) > max_pasted_lines)
-        return {{}, error_message(say("You can paste up to {max} lines at a time."), max_pasted_lines)};
+        return {{}, error_message(msg("You can paste up to {max} lines at a time."), max_pasted_lines)};
     auto out = detect_format_and_parse(plain, labels);
     if (out.drafts.empty())
-        return {{}, error_message(say("Paste the questions or select a file first."))};
+        return {{}, error_message(msg("Paste the questions or select a file first."))};
     if (out.drafts.size() > max_drafts)
-        return {{}, error_message(say("An exam can have up to {max} questions."), max_questions)};
+        return {{}, error_message(msg("An exam can have up to {max} questions."), max_questions)};
     for (auto& d : out.drafts)
         d.reject(validate_question(d.parsed).message);
     return {std::move(out)};

@@ -17,12 +17,12 @@ inline constexpr int min_sample_size = 10; // people who were asked
 // Each person counts once, with the first attempt that had the question.
 struct question_statistics
 {
-    int asked = 0;
+    int asked_count = 0;
     int right = 0; // a skipped question counts as incorrect
     std::optional<double>
         correlation{}; // between a correct answer here and the share of other correct answers
     // By an option's text, how many chose it. For typed answers, how many gave each frequent wrong one.
-    std::map<std::string, int> chosen{};
+    std::map<std::string, int> answer_counts{};
 };
 
 // The worst first.

@@ -16,39 +16,39 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 input::error_message validate_options(const question& question)
 {
     const auto right = std::ranges::count(question.options, true, &option::is_correct);
     std::set<std::string_view> seen;
     if (question.options.size() < 2)
-        return error_message(say("A question needs at least two options."));
+        return error_message(msg("A question needs at least two options."));
     for (const auto& option : question.options) {
         if (site::utf8_length(option.text) > max_option_length)
-            return error_message(say("An option can have up to {max} characters."), max_option_length);
+            return error_message(msg("An option can have up to {max} characters."), max_option_length);
         if (!seen.insert(option.text).second)
-            return {std::string(say("The option “{option}” appears twice.")), {{"option", option.text}}};
+            return {std::string(msg("The option “{option}” appears twice.")), {{"option", option.text}}};
     }
     if (right == 0)
-        return error_message(say("No option is marked as correct."));
+        return error_message(msg("No option is marked as correct."));
     return {};
 }
 
 input::error_message validate_accepted_answers(const question& question)
 {
     if (question.options.empty())
-        return error_message(say("The correct answer is missing."));
+        return error_message(msg("The correct answer is missing."));
     for (const auto& option : question.options) {
         if (site::utf8_length(option.text + option.tolerance) > max_accepted_answer_length ||
             option.text.find('\n') != option.text.npos)
-            return error_message(say("A short answer must be a single line of up to {max} characters."),
+            return error_message(msg("A short answer must be a single line of up to {max} characters."),
                 max_accepted_answer_length);
         const bool is_number =
             parse_decimal(option.text) &&
             (option.tolerance.empty() || parse_decimal(option.tolerance).value_or(-1) >= 0);
         if (question.kind == question_kind::number && !is_number)
-            return {std::string(say("“{answer}” is not a number. Use a format like 3.14 or 3.14 ± 0.01.")),
+            return {std::string(msg("“{answer}” is not a number. Use a format like 3.14 or 3.14 ± 0.01.")),
                 {{"answer",
                     option.tolerance.empty() ? option.text : option.text + " ± " + option.tolerance}}};
         for (const auto& number : {option.text, option.tolerance})
@@ -99,7 +99,7 @@ input::error_message ambiguous_number_error(std::string_view text)
     const auto readings = number_readings(text);
     if (readings.size() < 2)
         return {};
-    return {std::string(say("Does “{answer}” mean {whole} or {fraction}? Enter one of these.")),
+    return {std::string(msg("Does “{answer}” mean {whole} or {fraction}? Enter one of these.")),
         {{"answer", std::string(text)}, {"whole", readings[1]}, {"fraction", readings[0]}}};
 }
 
@@ -108,10 +108,10 @@ std::string normalize_text(std::string_view text)
     constexpr std::size_t deepest_indentation = 40;
     std::string out;
     bool has_gap = false;
-    for (const auto entered : split(text, "\n")) {
-        const auto line = input::clean_text(entered);
+    for (const auto raw_line : split(text, "\n")) {
+        const auto line = input::clean_text(raw_line);
         if (!line.empty() && !out.empty()) {
-            const auto blanks = entered.substr(0, entered.find_first_not_of(" \t"));
+            const auto blanks = raw_line.substr(0, raw_line.find_first_not_of(" \t"));
             const auto tabs = static_cast<std::size_t>(std::ranges::count(blanks, '\t'));
             out += has_gap ? "\n\n" : "\n";
             out.append(std::min(blanks.size() + 3 * tabs, deepest_indentation), ' ');
@@ -138,15 +138,15 @@ question_error validate_question(question& question)
     }
     std::erase_if(question.options, [](const option& option) { return option.text.empty(); });
     if (question.text.empty())
-        return {"text", error_message(say("The question has no text."))};
+        return {"text", error_message(msg("The question has no text."))};
     if (site::utf8_length(question.text) > max_question_length)
         return {
-            "text", error_message(say("A question can have up to {max} characters."), max_question_length)};
+            "text", error_message(msg("A question can have up to {max} characters."), max_question_length)};
     if (is_broken)
         return {
-            "text", error_message(say("This question contains unreadable characters. Enter them again."))};
+            "text", error_message(msg("This question contains unreadable characters. Enter them again."))};
     if (question.options.size() > max_options)
-        return {"options", error_message(say("A question can have up to {max} options."), max_options)};
+        return {"options", error_message(msg("A question can have up to {max} options."), max_options)};
     return {"options",
         question.is_multiple_choice() ? validate_options(question) : validate_accepted_answers(question)};
 }
@@ -166,20 +166,21 @@ void set_accepted_answers(question& question, const std::vector<std::string>& an
             question.options[n] = {answers[n], true};
 }
 
-option parse_number_with_tolerance(std::string_view entered)
+option parse_number_with_tolerance(std::string_view text)
 {
     for (const std::string_view sign : {"±", "+/-", "+-"})
-        if (const auto at = entered.find(sign); at != entered.npos)
-            return {std::string(entered.substr(0, at)), true, std::string(entered.substr(at + sign.size()))};
-    return {std::string(entered), true};
+        if (const auto offset = text.find(sign); offset != text.npos)
+            return {
+                std::string(text.substr(0, offset)), true, std::string(text.substr(offset + sign.size()))};
+    return {std::string(text), true};
 }
 
 void mark_duplicates(std::vector<question_draft>& drafts, const std::vector<question>& present)
 {
-    std::map<std::set<std::string>, const question*> known;
+    std::map<std::set<std::string>, const question*> questions_by_key;
     std::set<std::int64_t> steps;
     for (const auto& question : present) {
-        known.emplace(deduplication_key(question, false), &question);
+        questions_by_key.emplace(deduplication_key(question, false), &question);
         if (question.step_id)
             steps.insert(*question.step_id);
     }
@@ -188,20 +189,20 @@ void mark_duplicates(std::vector<question_draft>& drafts, const std::vector<ques
         if (!draft.error.empty())
             continue;
         const auto key = deduplication_key(draft.parsed, false);
-        const auto same = known.find(key);
+        const auto duplicate = questions_by_key.find(key);
         if (draft.parsed.step_id && steps.contains(*draft.parsed.step_id))
             draft.is_duplicate = true;
-        else if (same != known.end()) {
+        else if (duplicate != questions_by_key.end()) {
             draft.is_duplicate =
-                deduplication_key(*same->second, true) == deduplication_key(draft.parsed, true);
+                deduplication_key(*duplicate->second, true) == deduplication_key(draft.parsed, true);
             if (!draft.is_duplicate)
                 draft.error =
-                    error_message(say("This question already exists with a different correct answer."));
+                    error_message(msg("This question already exists with a different correct answer."));
         }
         else if (++count > max_questions)
-            draft.error = error_message(say("An exam can have up to {max} questions."), max_questions);
+            draft.error = error_message(msg("An exam can have up to {max} questions."), max_questions);
         else
-            known.emplace(key, &draft.parsed);
+            questions_by_key.emplace(key, &draft.parsed);
     }
 }
 

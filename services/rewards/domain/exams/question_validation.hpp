@@ -35,7 +35,7 @@ question_error validate_question(question& question);
 input::error_message ambiguous_number_error(std::string_view text);
 
 // Splits "3.14 ± 0.01" at its sign, which may also be +- or +/-. Checks nothing.
-option parse_number_with_tolerance(std::string_view entered);
+option parse_number_with_tolerance(std::string_view text);
 
 // Makes `question` a question without options that accepts `answers`. It is a `number` question if all of them are
 // numbers ("3.14", "3,14 ± 0,01"), and a `text` question otherwise ("1 2 3", "007", "+380").

@@ -12,9 +12,9 @@ namespace coursegate::rewards {
 inline std::vector<std::string_view> split(std::string_view text, std::string_view separator)
 {
     std::vector<std::string_view> out;
-    for (auto at = text.find(separator); at != text.npos; at = text.find(separator)) {
-        out.push_back(text.substr(0, at));
-        text.remove_prefix(at + separator.size());
+    for (auto offset = text.find(separator); offset != text.npos; offset = text.find(separator)) {
+        out.push_back(text.substr(0, offset));
+        text.remove_prefix(offset + separator.size());
     }
     out.push_back(text);
     return out;
@@ -28,10 +28,10 @@ inline bool contains_any(std::string_view text, std::initializer_list<std::strin
 // Removes `prefix` if `text` begins with it.
 inline bool consume_prefix(std::string_view& text, std::string_view prefix)
 {
-    const bool is_there = text.starts_with(prefix);
-    if (is_there)
+    const bool has_prefix = text.starts_with(prefix);
+    if (has_prefix)
         text.remove_prefix(prefix.size());
-    return is_there;
+    return has_prefix;
 }
 
 // Removes the digits that `text` begins with, and returns them.

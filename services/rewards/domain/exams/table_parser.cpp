@@ -29,23 +29,23 @@ enum class column_role
 column_role detect_column_role(std::string_view cell)
 {
     const auto name = input::fold_without_punctuation(cell);
-    const auto has = [&](std::initializer_list<std::string_view> keywords) {
+    const auto has_keyword = [&](std::initializer_list<std::string_view> keywords) {
         return contains_any(name, keywords);
     };
-    const bool is_answer = has({"answer", "ответ", "відповід"});
-    if (cell.find('?') != cell.npos || has({"type", "тип", "номер", "number", "time", "время", "explanation",
-                                           "feedback", "пояснен", "коммент", "комент"}))
+    const bool is_answer = has_keyword({"answer", "ответ", "відповід"});
+    if (cell.find('?') != cell.npos || has_keyword({"type", "тип", "номер", "number", "time", "время",
+                                           "explanation", "feedback", "пояснен", "коммент", "комент"}))
         return column_role::other;
-    if (has({"wrong", "incorrect", "distractor", "неправильн", "неверн", "невірн", "хибн"}))
+    if (has_keyword({"wrong", "incorrect", "distractor", "неправильн", "неверн", "невірн", "хибн"}))
         return column_role::wrong_option;
-    if (has({"correct", "right", "key", "правильн", "верн", "вірн", "ключ"}))
+    if (has_keyword({"correct", "right", "key", "правильн", "верн", "вірн", "ключ"}))
         return column_role::answer;
     if (name == "answer" || name == "ответ" || name == "відповідь")
         return column_role::answer;
-    if (is_answer || has({"option", "choice", "вариант", "варіант"}) || option_letter_index(name) ||
+    if (is_answer || has_keyword({"option", "choice", "вариант", "варіант"}) || option_letter_index(name) ||
         (name.size() == 1 && parse_decimal(name)))
         return column_role::option;
-    return has({"question", "text", "вопрос", "питання", "задание", "завдання", "текст"}) &&
+    return has_keyword({"question", "text", "вопрос", "питання", "задание", "завдання", "текст"}) &&
                    cell.find("№") == cell.npos
                ? column_role::text
                : column_role::other;
@@ -118,7 +118,7 @@ enum class answer_cell
     none,
 };
 
-question_row parse_headerless_row(const input::table_row& row, std::size_t first, answer_cell where)
+question_row parse_headerless_row(const input::table_row& row, std::size_t first, answer_cell answer_position)
 {
     question_row out{row.cell(first)};
     for (auto n = first + 1; n < row.cells.size(); ++n)
@@ -129,8 +129,8 @@ question_row parse_headerless_row(const input::table_row& row, std::size_t first
         out.answer = out.options.back().text;
         out.options.clear();
     }
-    else if (filled > 1 && where != answer_cell::none) {
-        const auto at = where == answer_cell::last ? out.options.end() - 1 : out.options.begin();
+    else if (filled > 1 && answer_position != answer_cell::none) {
+        const auto at = answer_position == answer_cell::last ? out.options.end() - 1 : out.options.begin();
         out.answer = at->text;
         out.options.erase(at);
     }
@@ -154,12 +154,12 @@ std::vector<question_row> parse_headerless_rows(const input::table& table)
         table.rows, [](const auto& row) { return row.cells.size() > 2 && parse_decimal(row.cell(0)); });
     std::vector<question_row> best;
     std::ptrdiff_t limit = -1;
-    for (const auto where : {answer_cell::none, answer_cell::last, answer_cell::second}) {
+    for (const auto answer_position : {answer_cell::none, answer_cell::last, answer_cell::second}) {
         std::vector<question_row> rows;
         for (const auto& row : table.rows)
-            rows.push_back(parse_headerless_row(row, has_numbers ? 1 : 0, where));
+            rows.push_back(parse_headerless_row(row, has_numbers ? 1 : 0, answer_position));
         const auto fit = std::ranges::count_if(rows, [&](question_row row) {
-            return where == answer_cell::none
+            return answer_position == answer_cell::none
                        ? extract_correct_marks(row.options)
                        : !row.matches.by_position.empty() || !row.matches.by_text.empty();
         });
@@ -202,7 +202,7 @@ question_draft row_to_draft(question_row row, bool uses_positions, bool uses_tex
         mark_correct_options(out, uses_positions ? by_position : by_text, row.answer);
     else
         out.error = {
-            std::string(texts::say(
+            std::string(texts::msg(
                 "The answer “{answer}” matches both the text of one option and the position of another. "
                 "Put * before the correct option and clear this cell.")),
             {{"answer", input::clean_text(row.answer)}}};

@@ -19,10 +19,10 @@ std::string only_digits(std::string text)
     return text;
 }
 
-std::string join_number(const std::string& sign, const std::string& whole, std::string fraction)
+std::string join_number(const std::string& sign, const std::string& integer_part, std::string fraction)
 {
     fraction.erase(fraction.find_last_not_of('0') + 1);
-    return (sign == "-" ? "-" : "") + (whole.empty() ? "0" : only_digits(whole)) +
+    return (sign == "-" ? "-" : "") + (integer_part.empty() ? "0" : only_digits(integer_part)) +
            (fraction.empty() ? "" : "." + fraction);
 }
 
@@ -84,23 +84,23 @@ std::optional<double> parse_decimal(std::string_view text)
     return readings.empty() ? std::nullopt : value_of_reading(readings[0]);
 }
 
-bool is_same_number(std::string_view given, std::string_view right, std::string_view tolerance)
+bool is_same_number(std::string_view answer, std::string_view right, std::string_view tolerance)
 {
-    const auto entered = parse_decimal(given);
+    const auto entered = parse_decimal(answer);
     const auto value = parse_decimal(right);
     if (!entered || !value)
         return false;
     const double margin = parse_decimal(tolerance).value_or(0);
     if (margin == 0) // a double can't tell 2^64 from 2^64 - 1
-        return entered == value && significant_digits(given) == significant_digits(right);
+        return entered == value && significant_digits(answer) == significant_digits(right);
     // In binary, 3.15 is a little further than 0.01 from 3.14.
     const double rounding = 4 * std::numeric_limits<double>::epsilon() * std::max(std::abs(*value), margin);
     return std::abs(*entered - *value) <= margin + rounding;
 }
 
-bool is_same_text(std::string_view given, std::string_view right, bool is_case_sensitive)
+bool is_same_text(std::string_view answer, std::string_view right, bool is_case_sensitive)
 {
-    return typed_text_key(given, is_case_sensitive) == typed_text_key(right, is_case_sensitive);
+    return typed_text_key(answer, is_case_sensitive) == typed_text_key(right, is_case_sensitive);
 }
 
 } // namespace coursegate::rewards

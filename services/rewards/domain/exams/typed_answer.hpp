@@ -16,9 +16,9 @@ std::vector<std::string> number_readings(std::string_view text);
 std::optional<double> parse_decimal(std::string_view text);
 
 // Compares the first readings. The tolerance includes its ends; without one, every digit counts.
-bool is_same_number(std::string_view given, std::string_view right, std::string_view tolerance);
+bool is_same_number(std::string_view answer, std::string_view right, std::string_view tolerance);
 
 // Ignores repeated spaces and the shapes of quotes and dashes. Together with case it ignores the dots of ё.
-bool is_same_text(std::string_view given, std::string_view right, bool is_case_sensitive);
+bool is_same_text(std::string_view answer, std::string_view right, bool is_case_sensitive);
 
 } // namespace coursegate::rewards

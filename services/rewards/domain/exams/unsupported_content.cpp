@@ -12,8 +12,8 @@ namespace {
 
 bool has_delimiters(std::string_view text, std::string_view open, std::string_view close)
 {
-    const auto at = text.find(open);
-    return at != text.npos && text.find(close, at + open.size() + 1) != text.npos;
+    const auto offset = text.find(open);
+    return offset != text.npos && text.find(close, offset + open.size() + 1) != text.npos;
 }
 
 bool is_alphanumeric_or(char c, std::string_view others)
@@ -43,14 +43,14 @@ bool has_dollar_formula(std::string_view text, std::string_view sign)
 
 input::error_message formula_error()
 {
-    return error_message(texts::say(
+    return error_message(texts::msg(
         "This question contains a formula, which exams cannot display. Write it as plain text, such as x^2 / 2. If it is code, put it between backticks."));
 }
 
 input::error_message media_error()
 {
     return error_message(
-        texts::say("This question contains an image, a recording or a file. Exams support text only."));
+        texts::msg("This question contains an image, a recording or a file. Exams support text only."));
 }
 
 input::error_message find_unsupported_content(std::string_view text)

@@ -33,7 +33,7 @@ bool rule_applies_to(const rule& rule, const occasion& occasion)
 {
     return rule.occasion == occasion.kind() &&
            (!rule.course_id || std::ranges::count(occasion.courses, *rule.course_id) > 0) &&
-           std::ranges::count(occasion.closed_for, rule.channel.value_or("")) == 0;
+           std::ranges::count(occasion.closed_recipients, rule.channel.value_or("")) == 0;
 }
 
 expense make_expense(const rule& rule, const occasion& occasion, const gift& gift)
@@ -45,11 +45,11 @@ expense make_expense(const rule& rule, const occasion& occasion, const gift& gif
 std::optional<reason> check_gift_available(
     const ledger& spent, const rule& rule, const occasion& occasion, const gift& gift)
 {
-    const auto agreed = occasion.approved_gift ? std::optional(occasion.approved_gift->stars)
-                        : rule.gift_id         ? rule.max_price_stars
-                                               : std::nullopt;
-    if (agreed && *agreed != gift.stars)
-        return reason{"price_changed", gift.stars, agreed};
+    const auto approved_price = occasion.approved_gift ? std::optional(occasion.approved_gift->stars)
+                                : rule.gift_id         ? rule.max_price_stars
+                                                       : std::nullopt;
+    if (approved_price && *approved_price != gift.stars)
+        return reason{"price_changed", gift.stars, approved_price};
     if (!matches_filters(rule, gift) || rule.gift_id.value_or(gift.gift_id) != gift.gift_id ||
         (!occasion.user_id && occasion.id != gift.gift_id))
         return reason{"no_gift_fits"};
@@ -103,8 +103,8 @@ std::optional<reason> check_occasion_eligible(
 decision choose_gift(const bot_snapshot& snapshot, const std::vector<const gift*>& ranked,
     const ledger& spent, const rule& rule, const occasion& occasion)
 {
-    if (auto why = check_occasion_eligible(snapshot, rule, occasion))
-        return {.skip_reason = std::move(why)};
+    if (auto skip_reason = check_occasion_eligible(snapshot, rule, occasion))
+        return {.skip_reason = std::move(skip_reason)};
     const auto named = occasion.approved_gift ? occasion.approved_gift->gift_id
                        : occasion.user_id     ? rule.gift_id
                                               : occasion.id;
@@ -119,25 +119,25 @@ decision choose_gift(const bot_snapshot& snapshot, const std::vector<const gift*
             cheapest = g;
     if (!cheapest)
         return out;
-    if (const auto why = check_budget(snapshot, spent, rule, make_expense(rule, occasion, *cheapest)))
+    if (const auto skip_reason = check_budget(snapshot, spent, rule, make_expense(rule, occasion, *cheapest)))
         return {.chosen_gift = *cheapest,
-            .skip_reason = check_gift_available(spent, rule, occasion, *cheapest).value_or(*why)};
+            .skip_reason = check_gift_available(spent, rule, occasion, *cheapest).value_or(*skip_reason)};
     for (const auto* gift : ranked) {
         if (!fits(*gift))
             continue;
         const auto expense = make_expense(rule, occasion, *gift);
-        auto why = check_gift_available(spent, rule, occasion, *gift);
-        if (!why)
-            why = check_budget(snapshot, spent, rule, expense);
+        auto skip_reason = check_gift_available(spent, rule, occasion, *gift);
+        if (!skip_reason)
+            skip_reason = check_budget(snapshot, spent, rule, expense);
         // These two come last: they promise that the gift follows once they are over.
-        if (!why && spent.is_pending(expense.gift_id, expense.receiver))
+        if (!skip_reason && spent.is_pending(expense.gift_id, expense.receiver))
             return {.chosen_gift = *gift, .skip_reason = reason{"earlier_unsettled"}};
-        if (!why && !rule.channel && !occasion.has_met)
+        if (!skip_reason && !rule.channel && !occasion.has_started_bot)
             return {.chosen_gift = *gift, .skip_reason = reason{"no_chat_with_bot"}};
-        if (!why)
+        if (!skip_reason)
             return {.chosen_gift = *gift};
         if (!out.chosen_gift || gift->stars <= out.chosen_gift->stars)
-            out = {.chosen_gift = *gift, .skip_reason = std::move(why)};
+            out = {.chosen_gift = *gift, .skip_reason = std::move(skip_reason)};
     }
     return out;
 }
@@ -147,9 +147,10 @@ std::vector<std::size_t> sort_occasions_by_priority(
 {
     const auto key_of = [&](std::size_t i) {
         const auto& occasion = occasions[i];
-        const auto is_it = [&occasion](const gift* gift) { return gift->gift_id == occasion.id; };
-        const auto rank =
-            occasion.user_id ? 0 : std::find_if(ranked.begin(), ranked.end(), is_it) - ranked.begin() + 1;
+        const auto is_announced_gift = [&occasion](const gift* gift) { return gift->gift_id == occasion.id; };
+        const auto rank = occasion.user_id ? 0
+                                           : std::find_if(ranked.begin(), ranked.end(), is_announced_gift) -
+                                                 ranked.begin() + 1;
         return std::tuple(rank, occasion.at, std::string_view(occasion.id));
     };
     std::vector<std::size_t> out(occasions.size());

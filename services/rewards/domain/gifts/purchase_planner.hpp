@@ -26,9 +26,9 @@ struct occasion
     std::optional<base::uuid> user_id{}; // nullopt: a new gift
     std::string name{};                  // the student's, or the new gift's emoji
     std::vector<std::int64_t> courses{};
-    bool has_met = true; // the student has started the bot
+    bool has_started_bot = true; // the student has started the bot
     std::vector<std::string>
-        closed_for{}; // recipients that get nothing more for it: channels, and "" for the student
+        closed_recipients{}; // recipients that get nothing more for it: channels, and "" for the student
     std::optional<base::time_point> failed_at{}; // the last purchase that failed
     std::optional<gift> approved_gift{}; // the author has agreed to this gift at this price, and no other
 
@@ -61,7 +61,7 @@ struct gift_plan
 };
 
 // Rules are applied in the given order. A rule gets a decision for each occasion of its kind and course that is not
-// closed for its recipient, by `closed_for` or by an earlier rule's purchase. Students come in the order in which they
+// closed for its recipient, by `closed_recipients` or by an earlier rule's purchase. Students come in the order in which they
 // finished. Gifts come rarest first, then most expensive, then by id; a rule takes the first gift that its limits
 // allow. The order of `occasions` and of the catalog does not matter.
 gift_plan plan_gifts(const bot_snapshot& snapshot, ledger spent, const std::vector<rule>& rules,

@@ -13,8 +13,9 @@ namespace {
 class rule_simulation
 {
 public:
-    rule_simulation(rule r, const std::vector<catalog_change>& history, std::int64_t max_stars_per_day)
-        : rules_{std::move(r)}, history_(history),
+    rule_simulation(
+        rule gift_rule, const std::vector<catalog_change>& history, std::int64_t max_stars_per_day)
+        : rules_{std::move(gift_rule)}, history_(history),
           snapshot_{
               .balance = std::numeric_limits<std::int64_t>::max(), .max_stars_per_day = max_stars_per_day}
     {}
@@ -22,13 +23,13 @@ public:
     void plan_gifts_at(base::time_point at, std::vector<occasion> occasions)
     {
         advance_to(at);
-        auto made = plan_gifts(snapshot_, std::move(spent_), rules_, occasions);
-        spent_ = std::move(made.spent);
+        auto plan = plan_gifts(snapshot_, std::move(spent_), rules_, occasions);
+        spent_ = std::move(plan.spent);
         spent_.mark_pending_paid(at);
-        for (auto& d : made.decisions)
-            if (d.skip_reason) {
-                waiting_.push_back(std::move(occasions[d.occasion]));
-                reasons_.push_back(std::move(*d.skip_reason));
+        for (auto& decision : plan.decisions)
+            if (decision.skip_reason) {
+                waiting_.push_back(std::move(occasions[decision.occasion]));
+                reasons_.push_back(std::move(*decision.skip_reason));
             }
             else
                 ++gifts_;
@@ -45,8 +46,8 @@ public:
         backtest out{
             gifts_ + std::ssize(waiting_), gifts_, spent_.stars_spent_by_bot(base::time_point::min())};
         std::map<std::string, reason_count> by_code;
-        for (const auto& why : reasons_)
-            by_code[why.code] = {why, by_code[why.code].occasions + 1};
+        for (const auto& reason : reasons_)
+            by_code[reason.code] = {reason, by_code[reason.code].occasions + 1};
         for (const auto& [code, counted] : by_code)
             out.not_sent_gifts.push_back(counted);
         return out;
@@ -59,10 +60,11 @@ private:
         for (; seen_ < history_.size() && history_[seen_].seen_at <= std::max(at, history_[0].seen_at);
             ++seen_)
         {
-            const auto& s = history_[seen_];
-            std::erase_if(snapshot_.catalog, [&s](const gift& g) { return g.gift_id == s.gift_id; });
-            if (s.is_listed)
-                snapshot_.catalog.push_back(static_cast<const gift&>(s));
+            const auto& change = history_[seen_];
+            std::erase_if(
+                snapshot_.catalog, [&change](const gift& g) { return g.gift_id == change.gift_id; });
+            if (change.is_listed)
+                snapshot_.catalog.push_back(static_cast<const gift&>(change));
         }
     }
 
@@ -78,32 +80,32 @@ private:
 
 } // namespace
 
-backtest run_backtest(rule r, std::vector<occasion> occasions, const std::vector<catalog_change>& history,
-    std::int64_t max_stars_per_day, base::time_point now)
+backtest run_backtest(rule gift_rule, std::vector<occasion> occasions,
+    const std::vector<catalog_change>& history, std::int64_t max_stars_per_day, base::time_point now)
 {
     const auto from = now - thirty_days;
-    r.since = from;
-    r.stop_reason.reset();
+    gift_rule.since = from;
+    gift_rule.stop_reason.reset();
     std::erase_if(occasions, [from](const occasion& o) { return o.at < from; });
     std::sort(occasions.begin(), occasions.end(),
         [](const occasion& a, const occasion& b) { return std::tie(a.at, a.id) < std::tie(b.at, b.id); });
 
-    rule_simulation past(std::move(r), history, max_stars_per_day);
+    rule_simulation simulation(std::move(gift_rule), history, max_stars_per_day);
     auto next = occasions.begin();
     for (auto day_ends = from + one_day; day_ends <= now; day_ends += one_day) {
         while (next != occasions.end() && next->at <= day_ends) {
             std::vector<occasion> together;
             for (const auto at = next->at; next != occasions.end() && next->at == at; ++next) {
-                next->closed_for.clear();
+                next->closed_recipients.clear();
                 next->failed_at.reset();
                 together.push_back(*next);
             }
             const auto at = together.front().at;
-            past.plan_gifts_at(at, std::move(together));
+            simulation.plan_gifts_at(at, std::move(together));
         }
-        past.retry_waiting_occasions(day_ends);
+        simulation.retry_waiting_occasions(day_ends);
     }
-    return past.build_backtest_result();
+    return simulation.build_backtest_result();
 }
 
 } // namespace coursegate::rewards::gifts

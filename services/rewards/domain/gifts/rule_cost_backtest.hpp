@@ -20,7 +20,7 @@ struct catalog_change : gift
 
 struct reason_count
 {
-    reason why; // with the values of the last occasion that had this code
+    reason last_reason; // with the values of the last occasion that had this code
     std::int64_t occasions = 0;
 };
 

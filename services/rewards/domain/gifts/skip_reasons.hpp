@@ -23,6 +23,6 @@ struct reason
 std::vector<std::string_view> reason_codes();
 
 // An unknown code is reported as `refused_by_telegram`.
-texts::phrase describe_skip_reason(const reason& why);
+texts::phrase describe_skip_reason(const reason& reason);
 
 } // namespace coursegate::rewards::gifts

@@ -31,8 +31,8 @@ std::int64_t ledger::account::stars_spent_after(base::time_point after) const
 void ledger::add_expense(const expense& expense)
 {
     all_.add_expense(expense.stars, expense.paid_at);
-    of_rules_[expense.rule_id].add_expense(expense.stars, expense.paid_at);
-    ++gifts_of_people_[{expense.rule_id, expense.person}];
+    accounts_by_rule_[expense.rule_id].add_expense(expense.stars, expense.paid_at);
+    ++gift_counts_[{expense.rule_id, expense.person}];
     if (!expense.paid_at)
         pending_recipients_[expense.gift_id].insert(expense.receiver);
 }
@@ -40,21 +40,21 @@ void ledger::add_expense(const expense& expense)
 void ledger::mark_pending_paid(base::time_point at)
 {
     all_.mark_pending_paid(at);
-    for (auto& [rule_id, of_rule] : of_rules_)
-        of_rule.mark_pending_paid(at);
+    for (auto& [rule_id, rule_account] : accounts_by_rule_)
+        rule_account.mark_pending_paid(at);
     pending_recipients_.clear();
 }
 
 std::int64_t ledger::stars_spent_by_rule(const base::uuid& rule_id, base::time_point after) const
 {
-    const auto found = of_rules_.find(rule_id);
-    return found == of_rules_.end() ? 0 : found->second.stars_spent_after(after);
+    const auto found = accounts_by_rule_.find(rule_id);
+    return found == accounts_by_rule_.end() ? 0 : found->second.stars_spent_after(after);
 }
 
 std::int64_t ledger::gifts_sent_by_rule(const base::uuid& rule_id, const std::string& person) const
 {
-    const auto found = gifts_of_people_.find({rule_id, person});
-    return found == gifts_of_people_.end() ? 0 : found->second;
+    const auto found = gift_counts_.find({rule_id, person});
+    return found == gift_counts_.end() ? 0 : found->second;
 }
 
 std::int64_t ledger::count_pending_gifts(const std::string& gift_id) const

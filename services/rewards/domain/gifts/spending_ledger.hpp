@@ -53,8 +53,8 @@ private:
     };
 
     account all_;
-    std::map<base::uuid, account> of_rules_;
-    std::map<std::pair<base::uuid, std::string>, std::int64_t> gifts_of_people_;
+    std::map<base::uuid, account> accounts_by_rule_;
+    std::map<std::pair<base::uuid, std::string>, std::int64_t> gift_counts_;
     std::map<std::string, std::multiset<std::string>> pending_recipients_; // by gift
 };
 

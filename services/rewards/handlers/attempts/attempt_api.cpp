@@ -13,26 +13,26 @@
 namespace coursegate::rewards {
 namespace {
 
-const base::uuid& require_student_id(const visitor& who)
+const base::uuid& require_student_id(const visitor& viewer)
 {
-    if (who.user_id.is_nil())
+    if (viewer.user_id.is_nil())
         throw site::request_error(
             site::error_kind::forbidden, site::slug::forbidden, "Taking an exam requires a user account.");
-    return who.user_id;
+    return viewer.user_id;
 }
 
-nlohmann::json student_exam_or_question_json(const exam_taker& taker)
+nlohmann::json student_exam_or_question_json(const exam_taker& student)
 {
     auto lessons = nlohmann::json::array();
-    for (const auto& l : taker.lessons_to_review)
+    for (const auto& l : student.lessons_to_review)
         lessons.push_back({{"lesson_id", l.lesson_id}, {"title", l.title}});
-    return {{"exam_id", site::json_of(taker.settings.exam_id)}, {"course_id", taker.settings.course_id},
-        {"title", taker.settings.title}, {"question_count", taker.settings.attempt_size()},
-        {"minutes", taker.settings.minutes}, {"pass_percent", taker.settings.pass_percent},
-        {"attempts_left", taker.attempts_left},
-        {"retake_available_at", site::json_of(taker.retake_available_at)},
-        {"blocked_reason", site::json_of(taker.start_blocker())}, {"attempts", site::json_of(taker.attempts)},
-        {"lessons_to_review", lessons}};
+    return {{"exam_id", site::json_of(student.settings.exam_id)}, {"course_id", student.settings.course_id},
+        {"title", student.settings.title}, {"question_count", student.settings.attempt_size()},
+        {"minutes", student.settings.minutes}, {"pass_percent", student.settings.pass_percent},
+        {"attempts_left", student.attempts_left},
+        {"retake_available_at", site::json_of(student.retake_available_at)},
+        {"blocked_reason", site::json_of(student.start_blocker())},
+        {"attempts", site::json_of(student.attempts)}, {"lessons_to_review", lessons}};
 }
 
 // The options of a `text` or `number` question are its correct answers, so they are not sent.
@@ -44,14 +44,14 @@ nlohmann::json student_exam_or_question_json(const answered_question& answered, 
             options.push_back(labelled_option(answered.content, n));
     return {{"ordinal", ordinal}, {"kind", site::json_of(answered.content.kind)},
         {"question", answered.content.text}, {"options", options},
-        {"selected_options", answered.given.picked}, {"text", answered.given.text},
+        {"selected_options", answered.answer.selected_options}, {"text", answered.answer.text},
         {"version", answered.version}, {"is_case_sensitive", answered.content.is_case_sensitive},
-        {"clarification", clarifying_question(answered.content, answered.given).in_english()}};
+        {"clarification", clarifying_question(answered.content, answered.answer).in_english()}};
 }
 
-nlohmann::json load_attempt_json(db::transaction& tx, const visitor& who, const base::uuid& attempt_id)
+nlohmann::json load_attempt_json(db::transaction& tx, const visitor& viewer, const base::uuid& attempt_id)
 {
-    const auto attempt = find_own_attempt(tx, require_student_id(who), attempt_id);
+    const auto attempt = find_own_attempt(tx, require_student_id(viewer), attempt_id);
     auto out = site::json_of(attempt);
     auto& questions = out["questions"] = nlohmann::json::array();
     if (attempt.is_open)
@@ -60,66 +60,69 @@ nlohmann::json load_attempt_json(db::transaction& tx, const visitor& who, const 
     return out;
 }
 
-async::task<http::response> own_exams_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> own_exams_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     co_return site::to_response(co_await ctx.db.transact([&](db::transaction& tx) {
         auto all = nlohmann::json::array();
-        for (const auto& id : list_student_exams(tx, require_student_id(who)))
-            all.push_back(student_exam_or_question_json(load_exam_taker(tx, who, id)));
+        for (const auto& id : list_student_exams(tx, require_student_id(viewer)))
+            all.push_back(student_exam_or_question_json(load_exam_taker(tx, viewer, id)));
         return site::json_response(200, {{"exams", all}});
     }));
 }
 
-async::task<http::response> own_exam_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> own_exam_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    require_student_id(who);
+    require_student_id(viewer);
     co_return site::to_response(co_await ctx.db.transact([&](db::transaction& tx) {
-        return site::json_response(200, student_exam_or_question_json(load_exam_taker(tx, who, id)));
+        return site::json_response(200, student_exam_or_question_json(load_exam_taker(tx, viewer, id)));
     }));
 }
 
 // After a lost response the caller asks again, and gets the attempt that is open.
 async::task<http::response> start_attempt_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::body_reader(request).reject_unread_fields();
-    const auto user_id = require_student_id(who);
-    const auto by = who.as_actor(request);
+    const auto user_id = require_student_id(viewer);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto taker = lock_exam_taker(tx, who, id);
-        const auto obstacle = taker.start_blocker();
-        if (obstacle == attempt_blocker::attempt_open)
-            return site::json_response(200, load_attempt_json(tx, who, taker.attempts.front().attempt_id));
-        if (obstacle != attempt_blocker::none)
-            throw site::request_error(site::error_kind::conflict, base::name_of(obstacle),
-                "An exam attempt cannot be started now.");
-        return site::json_response(201, load_attempt_json(tx, who, start_attempt(tx, user_id, taker)));
+        const auto student = lock_exam_taker(tx, viewer, id);
+        const auto blocker = student.start_blocker();
+        if (blocker == attempt_blocker::attempt_open)
+            return site::json_response(
+                200, load_attempt_json(tx, viewer, student.attempts.front().attempt_id));
+        if (blocker != attempt_blocker::none)
+            throw site::request_error(
+                site::error_kind::conflict, base::name_of(blocker), "An exam attempt cannot be started now.");
+        return site::json_response(201, load_attempt_json(tx, viewer, start_attempt(tx, user_id, student)));
     });
 }
 
-async::task<http::response> own_attempt_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> own_attempt_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     co_return site::to_response(co_await ctx.db.transact(
-        [&](db::transaction& tx) { return site::json_response(200, load_attempt_json(tx, who, id)); }));
+        [&](db::transaction& tx) { return site::json_response(200, load_attempt_json(tx, viewer, id)); }));
 }
 
-async::task<http::response> put_answer_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> put_answer_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     answer_input write;
     write.ordinal =
         site::validate_number(request.path_parameters.at("ordinal"), "ordinal", 0, max_answer_version);
     site::body_reader sent(request);
-    write.given = {sent.optional_integers("selected_options", 100), sent.optional_text("text").value_or("")};
+    write.answer = {sent.optional_integers("selected_options", 100), sent.optional_text("text").value_or("")};
     write.version = sent.integer("version");
     sent.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto saved = save_answer(tx, require_student_id(who), id, write);
+        const auto saved = save_answer(tx, require_student_id(viewer), id, write);
         if (!saved.stored)
             throw site::request_error(
                 site::error_kind::conflict, "attempt_over", "This exam attempt has ended.");
@@ -128,16 +131,16 @@ async::task<http::response> put_answer_route(const context& ctx, http::request& 
 }
 
 async::task<http::response> submit_attempt_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::body_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        if (const auto unclear = submit_own_attempt(tx, require_student_id(who), id))
+        if (const auto unclear = submit_own_attempt(tx, require_student_id(viewer), id))
             throw site::request_error(site::error_kind::conflict, "unclear_answer",
                 unclear->clarification.in_english(), "answers/" + std::to_string(unclear->ordinal));
-        return site::json_response(200, load_attempt_json(tx, who, id));
+        return site::json_response(200, load_attempt_json(tx, viewer, id));
     });
 }
 

@@ -25,9 +25,9 @@ std::string student_exam_path(const base::uuid& exam_id)
 // ---- Before and after an attempt ----
 
 // A student who may retake the exam does not see them: further attempts draw from the same questions.
-bool may_see_missed_questions(const exam_taker& taker)
+bool may_see_missed_questions(const exam_taker& student)
 {
-    return !taker.attempts.empty() && (taker.is_staff || taker.has_passed());
+    return !student.attempts.empty() && (student.is_staff || student.has_passed());
 }
 
 nlohmann::json attempt_result_data(const exam_attempt& attempt, const site::page_translator& tr)
@@ -39,34 +39,34 @@ nlohmann::json attempt_result_data(const exam_attempt& attempt, const site::page
         {"ran_out", attempt.submitted_at >= attempt.ends_at}};
 }
 
-site::page_part render_exam_intro(const context& ctx, const visitor& who, const exam_taker& taker,
+site::page_part render_exam_intro(const context& ctx, const visitor& viewer, const exam_taker& student,
     const std::vector<answered_question>& last_questions, const std::string& shop_path)
 {
-    const site::page_translator tr(ctx.pages, who);
-    const auto& exam = taker.settings;
-    const auto obstacle = taker.start_blocker();
+    const site::page_translator tr(ctx.pages, viewer);
+    const auto& exam = student.settings;
+    const auto blocker = student.start_blocker();
     nlohmann::json data{{"exam_title", exam.title}, {"path", student_exam_path(exam.exam_id)},
-        {"is_preview", taker.is_staff}, {"drawn", exam.attempt_size()}, {"minutes", exam.minutes},
+        {"is_preview", student.is_staff}, {"drawn", exam.attempt_size()}, {"minutes", exam.minutes},
         {"needed", correct_answers_needed(exam.pass_percent, exam.attempt_size())},
-        {"attempts_left", taker.attempts_left}, {"retake_wait_minutes", exam.retake_wait_minutes},
+        {"attempts_left", student.attempts_left}, {"retake_wait_minutes", exam.retake_wait_minutes},
         {"course_id", exam.course_id}, {"shop_path", shop_path}, {"after", ""},
-        {"has_pause", exam.retake_wait_minutes > 0 && taker.attempts_left > 1 && !taker.is_staff},
-        {"has_rules", obstacle == attempt_blocker::none || obstacle == attempt_blocker::cooldown ||
-                          obstacle == attempt_blocker::courses_unfinished}};
-    data["blocked_reason"][std::string(base::name_of(obstacle))] = true;
-    if (taker.retake_available_at) // the sentence names a minute, and the pause is over by then
+        {"has_pause", exam.retake_wait_minutes > 0 && student.attempts_left > 1 && !student.is_staff},
+        {"has_rules", blocker == attempt_blocker::none || blocker == attempt_blocker::cooldown ||
+                          blocker == attempt_blocker::courses_unfinished}};
+    data["blocked_reason"][std::string(base::name_of(blocker))] = true;
+    if (student.retake_available_at) // the sentence names a minute, and the pause is over by then
         data["moment"] =
-            tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*taker.retake_available_at));
-    if (!taker.attempts.empty()) {
-        data["after"] = base::to_string(taker.attempts.front().attempt_id);
-        data["result"] = attempt_result_data(taker.attempts.front(), tr);
+            tr.format_event_time(std::chrono::ceil<std::chrono::minutes>(*student.retake_available_at));
+    if (!student.attempts.empty()) {
+        data["after"] = base::to_string(student.attempts.front().attempt_id);
+        data["result"] = attempt_result_data(student.attempts.front(), tr);
     }
-    for (std::size_t i = 1; i < taker.attempts.size(); ++i)
-        data["earlier"].push_back(attempt_result_data(taker.attempts[i], tr));
+    for (std::size_t i = 1; i < student.attempts.size(); ++i)
+        data["earlier"].push_back(attempt_result_data(student.attempts[i], tr));
     for (const auto& q : last_questions)
-        if (!is_correct_answer(q.content, q.given))
+        if (!is_correct_answer(q.content, q.answer))
             data["misses"].push_back({{"question", q.content.text}});
-    for (const auto& l : taker.lessons_to_review)
+    for (const auto& l : student.lessons_to_review)
         data["review"].push_back(
             {{"lesson_id", l.lesson_id}, {"course_id", exam.course_id}, {"lesson_title", l.title}});
     data["has_review"] = data.contains("review");
@@ -87,78 +87,80 @@ nlohmann::json attempt_timer_json(const exam_attempt& attempt)
 // exam.css shows a note for each.
 BOOST_DEFINE_ENUM_CLASS(answer_state, none, saved, unclear)
 
-nlohmann::json answer_status_data(const context& ctx, const visitor& who, const answered_question& answered)
+nlohmann::json answer_status_data(
+    const context& ctx, const visitor& viewer, const answered_question& answered)
 {
-    const auto asked = clarifying_question(answered.content, answered.given);
-    if (asked.empty())
-        return {{"state", base::name_of(answered.given.empty() ? answer_state::none : answer_state::saved)},
+    const auto clarification = clarifying_question(answered.content, answered.answer);
+    if (clarification.empty())
+        return {{"state", base::name_of(answered.answer.empty() ? answer_state::none : answer_state::saved)},
             {"clarification", ""}};
     return {{"state", base::name_of(answer_state::unclear)},
-        {"clarification", site::translate_error(ctx.pages, who.language, asked)}};
+        {"clarification", site::translate_error(ctx.pages, viewer.language, clarification)}};
 }
 
 nlohmann::json question_form_data(const answered_question& answered, std::size_t ordinal, std::int64_t now_ms)
 {
     nlohmann::json out{{"ordinal", ordinal}, {"number", ordinal + 1}, {"question", answered.content.text},
-        {"typed", answered.given.text}, {"has_choice", answered.content.is_multiple_choice()},
+        {"typed", answered.answer.text}, {"has_choice", answered.content.is_multiple_choice()},
         {"is_case_sensitive", answered.content.is_case_sensitive},
         {"version", std::min(max_answer_version, std::max(answered.version + 1, now_ms))},
         {"stored", answered.version}};
     out["kind_" + std::string(base::name_of(answered.content.kind))] = true;
     if (!answered.content.is_multiple_choice())
         return out; // its options are the correct answers
-    const auto& picked = answered.given.picked;
+    const auto& selected_options = answered.answer.selected_options;
     for (std::size_t i = 0; i < answered.content.options.size(); ++i) {
-        const bool is_picked =
-            std::find(picked.begin(), picked.end(), static_cast<std::int64_t>(i)) != picked.end();
+        const bool is_picked = std::find(selected_options.begin(), selected_options.end(),
+                                   static_cast<std::int64_t>(i)) != selected_options.end();
         out["options"].push_back(
             {{"index", i}, {"option", labelled_option(answered.content, i)}, {"is_picked", is_picked}});
     }
     return out;
 }
 
-site::page_part render_attempt(const context& ctx, const visitor& who, const exam_taker& taker,
-    const std::vector<answered_question>& questions, bool was_overtaken)
+site::page_part render_attempt(const context& ctx, const visitor& viewer, const exam_taker& student,
+    const std::vector<answered_question>& questions, bool was_superseded)
 {
     using std::chrono::milliseconds;
-    const site::page_translator tr(ctx.pages, who);
-    const auto& attempt = taker.attempts.front();
+    const site::page_translator tr(ctx.pages, viewer);
+    const auto& attempt = student.attempts.front();
     const auto now_ms = std::chrono::floor<milliseconds>(tr.now()).time_since_epoch().count();
-    const auto answered = std::ranges::count_if(questions, [](const auto& q) { return !q.given.empty(); });
+    const auto answered = std::ranges::count_if(questions, [](const auto& q) { return !q.answer.empty(); });
     auto data = attempt_timer_json(attempt);
-    data.update({{"exam_title", taker.settings.title}, {"path", student_exam_path(taker.settings.exam_id)},
-        {"is_preview", attempt.is_preview},
+    data.update({{"exam_title", student.settings.title},
+        {"path", student_exam_path(student.settings.exam_id)}, {"is_preview", attempt.is_preview},
         {"attempt_path", "/attempts/" + base::to_string(attempt.attempt_id)}, {"now_ms", now_ms},
         {"minutes", attempt.remaining_ms / 60'000}, {"moment", tr.format_event_time(attempt.ends_at)},
         {"answered", answered}, {"of", attempt.question_count},
-        {"is_complete", answered == attempt.question_count}, {"was_overtaken", was_overtaken},
+        {"is_complete", answered == attempt.question_count}, {"was_superseded", was_superseded},
         {"longest", max_answer_length}});
     for (std::size_t ordinal = 0; ordinal < questions.size(); ++ordinal)
         data["questions"]
             .emplace_back(question_form_data(questions[ordinal], ordinal, now_ms))
-            .update(answer_status_data(ctx, who, questions[ordinal]));
+            .update(answer_status_data(ctx, viewer, questions[ordinal]));
     auto part = ctx.pages.render_content("exam_attempt", data, tr.seen_by);
     part.scripts = {ctx.pages.asset_path("exam.js")};
     return part;
 }
 
-async::task<http::response> student_exam_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> student_exam_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     std::vector<answered_question> questions;
     std::string shop_path;
-    const auto taker = co_await ctx.db.transact([&](db::transaction& tx) {
-        auto loaded = load_exam_taker(tx, who, id);
+    const auto student = co_await ctx.db.transact([&](db::transaction& tx) {
+        auto loaded = load_exam_taker(tx, viewer, id);
         if (loaded.start_blocker() == attempt_blocker::attempt_open || may_see_missed_questions(loaded))
             questions = list_attempt_questions(tx, loaded.attempts.front().attempt_id);
         if (loaded.start_blocker() == attempt_blocker::no_attempts_left)
             shop_path = find_best_product_for_item(tx, id).shop_path();
         return loaded;
     });
-    if (taker.start_blocker() == attempt_blocker::attempt_open)
+    if (student.start_blocker() == attempt_blocker::attempt_open)
         co_return to_response(
-            render_attempt(ctx, who, taker, questions, request.query.get("overtaken").has_value()));
-    co_return to_response(render_exam_intro(ctx, who, taker, questions, shop_path));
+            render_attempt(ctx, viewer, student, questions, request.query.get("overtaken").has_value()));
+    co_return to_response(render_exam_intro(ctx, viewer, student, questions, shop_path));
 }
 
 // ---- Forms ----
@@ -170,17 +172,18 @@ bool is_from_exam_script(const http::request& request)
 
 // "after" names the newest attempt that the page knew. So a form that is sent again never uses a second attempt.
 async::task<http::response> handle_start_attempt(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
     const auto after = f.text("after");
     f.reject_unread_fields();
     co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto taker = lock_exam_taker(tx, who, id);
-        const auto newest = taker.attempts.empty() ? "" : base::to_string(taker.attempts.front().attempt_id);
-        if (after == newest && taker.start_blocker() == attempt_blocker::none)
-            start_attempt(tx, who.user_id, taker);
+        const auto student = lock_exam_taker(tx, viewer, id);
+        const auto newest =
+            student.attempts.empty() ? "" : base::to_string(student.attempts.front().attempt_id);
+        if (after == newest && student.start_blocker() == attempt_blocker::none)
+            start_attempt(tx, viewer.user_id, student);
     });
     co_return http::response::redirect(student_exam_path(id));
 }
@@ -194,35 +197,37 @@ answer_input parse_answer_form(const http::request& request)
     answer_input out;
     out.ordinal = number(form.text("ordinal"), "ordinal");
     out.version = number(form.text("version"), "version");
-    out.given.text = form.text_or("text", "");
-    if (const auto one = form.text_if_sent("selected_options"))
-        out.given.picked.push_back(number(*one, "selected_options"));
+    out.answer.text = form.text_or("text", "");
+    if (const auto option_index = form.text_if_sent("selected_options"))
+        out.answer.selected_options.push_back(number(*option_index, "selected_options"));
     for (const auto& index : form.checked_boxes("picked_"))
-        out.given.picked.push_back(number(index, "selected_options"));
+        out.answer.selected_options.push_back(number(index, "selected_options"));
     form.reject_unread_fields();
     return out;
 }
 
 // The response is sent after COMMIT. After a crash the script or the student sends the form again, which is harmless.
-async::task<http::response> handle_save_answer(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_save_answer(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto write = parse_answer_form(request);
     const auto saved = co_await ctx.db.transact(
-        [&](db::transaction& tx) { return save_answer(tx, who.user_id, id, write); });
+        [&](db::transaction& tx) { return save_answer(tx, viewer.user_id, id, write); });
     const auto& stored = saved.stored;
-    const bool was_overtaken = stored && stored->given != validate_answer(stored->content, write.given);
+    const bool was_superseded = stored && stored->answer != validate_answer(stored->content, write.answer);
     if (is_from_exam_script(request)) {
         auto out = attempt_timer_json(saved.attempt);
         if (stored) {
-            out.update(answer_status_data(ctx, who, *stored));
-            out.update({{"was_overtaken", was_overtaken}, {"selected_options", stored->given.picked},
-                {"text", stored->given.text}, {"version", stored->version}});
+            out.update(answer_status_data(ctx, viewer, *stored));
+            out.update(
+                {{"was_superseded", was_superseded}, {"selected_options", stored->answer.selected_options},
+                    {"text", stored->answer.text}, {"version", stored->version}});
         }
         co_return http::response::json(200, out);
     }
     auto next = student_exam_path(saved.attempt.exam_id);
-    if (was_overtaken)
+    if (was_superseded)
         next += "?overtaken=1";
     else if (stored) // the student sees that the answer is saved, and the next question below it
         next += "#question-" + std::to_string(write.ordinal + 1);
@@ -230,17 +235,18 @@ async::task<http::response> handle_save_answer(const context& ctx, http::request
 }
 
 // For exam.js: an outage or another device may have changed the attempt. Changes nothing.
-async::task<http::response> handle_timer_sync(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_timer_sync(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    const auto attempt =
-        co_await ctx.db.read_once([&](db::transaction& tx) { return find_own_attempt(tx, who.user_id, id); });
+    const auto attempt = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return find_own_attempt(tx, viewer.user_id, id); });
     co_return http::response::json(200, attempt_timer_json(attempt));
 }
 
 async::task<http::response> handle_submit_attempt(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
@@ -248,14 +254,14 @@ async::task<http::response> handle_submit_attempt(
     f.reject_unread_fields();
     std::optional<unclear_answer> unclear;
     const auto attempt = co_await ctx.db.transact([&](db::transaction& tx) {
-        unclear = submit_own_attempt(tx, who.user_id, id);
-        return find_own_attempt(tx, who.user_id, id);
+        unclear = submit_own_attempt(tx, viewer.user_id, id);
+        return find_own_attempt(tx, viewer.user_id, id);
     });
     auto out = attempt_timer_json(attempt);
     auto next = student_exam_path(attempt.exam_id);
     if (unclear) {
         out["unclear"] = {{"ordinal", unclear->ordinal}, {"text", unclear->text},
-            {"clarification", site::translate_error(ctx.pages, who.language, unclear->clarification)}};
+            {"clarification", site::translate_error(ctx.pages, viewer.language, unclear->clarification)}};
         next += "#question-" + std::to_string(unclear->ordinal + 1);
     }
     if (is_from_exam_script(request))

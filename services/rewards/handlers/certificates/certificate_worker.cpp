@@ -66,8 +66,9 @@ async::task<std::chrono::microseconds> drain_issuance_queue(const context& ctx)
 async::task<void> enqueue_all_templates(db::pool& db)
 {
     const auto templates = co_await db.transact(list_templates);
-    for (const auto& one : templates) {
-        co_await db.transact([&](db::transaction& tx) { enqueue_template_candidates(tx, one.template_id); });
+    for (const auto& definition : templates) {
+        co_await db.transact(
+            [&](db::transaction& tx) { enqueue_template_candidates(tx, definition.template_id); });
     }
 }
 

@@ -16,7 +16,7 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 namespace paper_layout {
 
@@ -41,7 +41,7 @@ constexpr images::limits signature_pixels{600, 162, 1024 * 1024}; // 216 to the 
 struct document_labels
 {
     std::string heading;
-    std::string done;
+    std::string completion;
     std::string date;
     std::string date_label;
     std::string qr_label;
@@ -52,25 +52,27 @@ document_labels localize_document_labels(
     const texts::catalogue& translations, const certificate_document& document, const std::string& site_url)
 {
     const texts::localizer localizer(translations, {document.language, document.time_zone});
-    document_labels out{localizer.text(say("CERTIFICATE")), {}, localizer.format_day(document.date),
-        localizer.text(say("Date of completion")), localizer.text(say("Scan to verify")),
+    document_labels out{localizer.text(msg("CERTIFICATE")), {}, localizer.format_day(document.date),
+        localizer.text(msg("Date of completion")), localizer.text(msg("Scan to verify")),
         site_url + "/certificates/" + document.code};
-    const auto add = [&](const std::string& text) { out.done += (out.done.empty() ? "" : " · ") + text; };
+    const auto add = [&](const std::string& text) {
+        out.completion += (out.completion.empty() ? "" : " · ") + text;
+    };
     for (const auto& c : document.courses)
         add((document.courses.size() > 1 ? c.title + ": " : "") +
-            localizer.plural(say("{n} lesson completed"), say("{n} lessons completed"), c.lessons));
+            localizer.plural(msg("{n} lesson completed"), msg("{n} lessons completed"), c.lessons));
     if (document.exam)
         add(localizer.text(
-            say("Exam score: {percent}%"), {{"percent", std::to_string(document.exam->percent)}}));
+            msg("Exam score: {percent}%"), {{"percent", std::to_string(document.exam->percent)}}));
     return out;
 }
 
 // Adds `count` ellipses around one centre, like the engraving of a banknote.
-void add_rosette_ellipses(std::vector<pdf::ellipse>& to, pdf::ellipse one, int count)
+void add_rosette_ellipses(std::vector<pdf::ellipse>& ellipses, pdf::ellipse ellipse, int count)
 {
     for (int i = 0; i < count; ++i) {
-        one.degrees = 180.0 * i / count;
-        to.push_back(one);
+        ellipse.degrees = 180.0 * i / count;
+        ellipses.push_back(ellipse);
     }
 }
 
@@ -126,7 +128,7 @@ void draw_main_text(pdf::page& page, const certificate_document& document, const
     y += 18;
     y += page.draw_text({left, y, width, 36}, document.text, {"DejaVu Serif 14px", slate}) + 8;
     y += page.draw_text({left, y, width, 60}, document.title, {"DejaVu Serif 25px", navy}) + 12;
-    page.draw_text({left, y, width, 44}, labels.done, {"DejaVu Serif 11px", slate});
+    page.draw_text({left, y, width, 44}, labels.completion, {"DejaVu Serif 11px", slate});
 }
 
 struct printable_signature
@@ -181,10 +183,10 @@ void draw_footer(pdf::page& page, const certificate_document& document, const do
 nlohmann::json ellipses_json(const std::vector<pdf::ellipse>& all)
 {
     auto out = nlohmann::json::array();
-    const auto whole = [](double n) { return static_cast<int>(n); };
+    const auto to_int = [](double n) { return static_cast<int>(n); };
     for (const auto& e : all)
-        out.push_back({{"x", whole(e.centre.x)}, {"y", whole(e.centre.y)}, {"rx", whole(e.long_radius)},
-            {"ry", whole(e.short_radius)}, {"degrees", whole(e.degrees)}});
+        out.push_back({{"x", to_int(e.centre.x)}, {"y", to_int(e.centre.y)}, {"rx", to_int(e.long_radius)},
+            {"ry", to_int(e.short_radius)}, {"degrees", to_int(e.degrees)}});
     return out;
 }
 
@@ -213,8 +215,8 @@ nlohmann::json document_view_data(
         {"holder_step", font_size_step_for_length(document.name, {18, 25, 50, 110})},
         {"document_text", document.text}, {"text_step", font_size_step_for_length(document.text, {110})},
         {"document_title", document.title},
-        {"title_step", font_size_step_for_length(document.title, {58, 130})}, {"done", labels.done},
-        {"done_step", font_size_step_for_length(labels.done, {220})}, {"date", labels.date},
+        {"title_step", font_size_step_for_length(document.title, {58, 130})}, {"done", labels.completion},
+        {"done_step", font_size_step_for_length(labels.completion, {220})}, {"date", labels.date},
         {"date_label", labels.date_label}, {"signer", document.signer}, {"signer_role", document.signer_role},
         {"signature", document.signature.value_or("")},
         {"is_signed", !document.signer.empty() || document.signature}, {"code", document.code},
@@ -229,8 +231,8 @@ std::string render_certificate_pdf(const texts::catalogue& translations, const c
     auto labels = localize_document_labels(translations, document, site_url);
     if (document.code.empty())
     { // a file can be passed on, so the author's preview must not pass for a certificate
-        labels.heading = translations.text(document.language, say("SAMPLE"), {});
-        labels.qr_label = translations.text(document.language, say("Sample only, not valid"), {});
+        labels.heading = translations.text(document.language, msg("SAMPLE"), {});
+        labels.qr_label = translations.text(document.language, msg("Sample only, not valid"), {});
     }
     pdf::page page(pdf::a4_long, pdf::a4_short, document.name + " · " + document.title, document.language,
         document.date);

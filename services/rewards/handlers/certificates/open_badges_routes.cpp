@@ -76,14 +76,14 @@ async::task<http::response> revocation_list_route(const context& ctx, http::requ
 
 // A private certificate gets the same response as an unknown one. The file of a revoked one is no longer served.
 async::task<http::response> credential_file_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto& code = request.path_parameters.at("code");
     co_return co_await ctx.db.transact([&](db::transaction& tx) {
         if (is_erased_code(tx, code))
             return http::response::error(410, "gone", "This certificate has been deleted.");
         const auto found = find_certificate_by_code(tx, code);
-        if (!found || !found->newest || !may_read_certificate(tx, *found, who))
+        if (!found || !found->newest || !may_read_certificate(tx, *found, viewer))
             throw site::not_found("Certificate not found.", "code");
         if (found->revoked_at)
             return http::response::error(410, "gone", "This certificate has been revoked.");
@@ -126,22 +126,22 @@ async::task<http::response> list_keys_route(const context& ctx, http::request&, 
 }
 
 async::task<http::response> rotate_signing_key_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    if (!rights_of(who).changes_all)
+    if (!rights_of(viewer).changes_all)
         throw site::request_error(
             site::error_kind::forbidden, site::slug::forbidden, "Only an admin can rotate the signing key.");
     site::body_reader sent(request);
-    const bool is_stolen = sent.flag("is_compromised");
-    const bool is_dry = sent.optional_flag("dry_run").value_or(false);
+    const bool is_compromised = sent.flag("is_compromised");
+    const bool is_dry_run = sent.optional_flag("dry_run").value_or(false);
     sent.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        if (is_dry)
+        if (is_dry_run)
             return site::json_response(
-                200, {{"keys_to_retire", is_stolen ? list_public_keys(tx).size() : 0U}});
+                200, {{"keys_to_retire", is_compromised ? list_public_keys(tx).size() : 0U}});
         return site::json_response(
-            201, public_key_json(ctx, rotate_signing_key(tx, ctx.keys, by, is_stolen)));
+            201, public_key_json(ctx, rotate_signing_key(tx, ctx.keys, by, is_compromised)));
     });
 }
 

@@ -16,57 +16,57 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Nullopt: the holder's account was deleted. A private page gets the same error as an unknown one.
 std::optional<certificate> find_readable_certificate(
-    db::transaction& tx, const http::request& request, const visitor& who)
+    db::transaction& tx, const http::request& request, const visitor& viewer)
 {
     const auto& code = request.path_parameters.at("code");
     auto found = find_certificate_by_code(tx, code);
-    if (found && found->newest && may_read_certificate(tx, *found, who))
+    if (found && found->newest && may_read_certificate(tx, *found, viewer))
         return found;
     if (!found && is_erased_code(tx, code))
         return std::nullopt;
     throw site::not_found("Certificate not found.", "code");
 }
 
-http::response certificate_gone_response(const context& ctx, const visitor& who, std::string_view why)
+http::response certificate_gone_response(const context& ctx, const visitor& viewer, std::string_view reason)
 {
-    const site::page_translator tr(ctx.pages, who);
-    auto part = ctx.pages.message_page(tr.text(say("This certificate no longer exists")), tr.text(why),
+    const site::page_translator tr(ctx.pages, viewer);
+    auto part = ctx.pages.message_page(tr.text(msg("This certificate no longer exists")), tr.text(reason),
         site::home_path(tr.seen_by), tr.seen_by);
     part.is_unlisted = true;
     return site::to_response(part, 410);
 }
 
 async::task<http::response> erased_certificate_response(
-    const context& ctx, const http::request& request, const visitor& who)
+    const context& ctx, const http::request& request, const visitor& viewer)
 {
     const bool was_revoked = co_await ctx.db.snapshot([&](db::transaction& tx) {
         return was_revoked_before_erasure(tx, request.path_parameters.at("code"));
     });
-    co_return certificate_gone_response(ctx, who,
+    co_return certificate_gone_response(ctx, viewer,
         was_revoked
-            ? say("The school revoked this certificate. The account of its holder was deleted later.")
-            : say("The certificate was deleted along with the account of its holder. It was not revoked."));
+            ? msg("The school revoked this certificate. The account of its holder was deleted later.")
+            : msg("The certificate was deleted along with the account of its holder. It was not revoked."));
 }
 
 // The data of certificate_details.part.html: all that the document says, in the reader's language.
 nlohmann::json certificate_details_data(
     const context& ctx, const certificate_document& document, const site::page_translator& tr)
 {
-    const texts::localizer at_holder(
+    const texts::localizer holder_localizer(
         ctx.pages.translations(), {tr.language(), document.time_zone}); // the day that the document has
     nlohmann::json out{{"holder", document.name}, {"document_language", document.language},
         {"document_text", document.text}, {"document_title", document.title},
-        {"document_school", document.school}, {"date", at_holder.format_day(document.date)},
+        {"document_school", document.school}, {"date", holder_localizer.format_day(document.date)},
         {"number", document.code},
         {"signer", document.signer + (document.signer.empty() || document.signer_role.empty() ? "" : ", ") +
                        document.signer_role}};
     for (const auto& c : document.courses)
         out["finished"].push_back({{"course", c.title},
-            {"lessons", tr.plural(say("{n} lesson completed"), say("{n} lessons completed"), c.lessons)}});
+            {"lessons", tr.plural(msg("{n} lesson completed"), msg("{n} lessons completed"), c.lessons)}});
     if (document.exam)
         out["exam"] = {{"exam_title", document.exam->title}, {"percent", document.exam->percent},
             {"needed", document.exam->pass_percent}};
@@ -80,29 +80,30 @@ struct verified_certificate
     nlohmann::json course_links = nlohmann::json::array(); // the courses, each with its enrollment link
 };
 
-async::task<http::response> certificate_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> certificate_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const rejected_name none;
-    co_return co_await render_certificate_page(ctx, request, who, none);
+    co_return co_await render_certificate_page(ctx, request, viewer, none);
 }
 
 // One thread renders all PDFs, and yields to the threads that serve pages. web-gateway lets a network have two
 // requests here, and all anonymous visitors eight, so a holder waits for a few documents at most.
 async::task<http::response> download_certificate_pdf(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     std::string png;
     const auto certificate = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        auto found = find_readable_certificate(tx, request, who);
+        auto found = find_readable_certificate(tx, request, viewer);
         if (found && found->newest->signature)
             png = load_signature_png(tx, *found->newest->signature);
         return found;
     });
     if (!certificate)
-        co_return co_await erased_certificate_response(ctx, request, who);
+        co_return co_await erased_certificate_response(ctx, request, viewer);
     if (certificate->revoked_at)
         co_return certificate_gone_response(
-            ctx, who, say("The school has revoked this certificate, so the PDF is no longer available."));
+            ctx, viewer, msg("The school has revoked this certificate, so the PDF is no longer available."));
     const auto render = [&ctx, document = *certificate->newest, png] {
         return render_certificate_pdf(ctx.pages.translations(), document, ctx.site_url, png);
     };
@@ -116,10 +117,10 @@ async::task<http::response> download_certificate_pdf(
 
 // Not cached here, so that the image disappears at once when the page becomes private or the certificate is revoked.
 async::task<http::response> serve_certificate_preview(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto certificate = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return find_readable_certificate(tx, request, who); });
+        [&](db::transaction& tx) { return find_readable_certificate(tx, request, viewer); });
     if (!certificate || certificate->revoked_at)
         throw site::not_found("Image not found.", "code");
     const auto render = [&ctx, document = *certificate->newest] {
@@ -144,10 +145,10 @@ async::task<http::response> serve_signature_image(const context& ctx, http::requ
     co_return out;
 }
 
-async::task<http::response> verification_page(const context& ctx, http::request&, const visitor& who)
+async::task<http::response> verification_page(const context& ctx, http::request&, const visitor& viewer)
 {
     co_return site::to_response(
-        ctx.pages.render_content("certificate_check", nlohmann::json::object(), reader_of(who)));
+        ctx.pages.render_content("certificate_check", nlohmann::json::object(), reader_of(viewer)));
 }
 
 // The uploaded file, else the pasted text.
@@ -162,13 +163,13 @@ std::string read_submitted_jws(const http::request& request)
 
 // Reveals only the submitted file's content and status, never the newer name on a private page.
 async::task<http::response> handle_verify_certificate(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto jws = read_submitted_jws(request);
     nlohmann::json data;
     if (jws.find_first_not_of(" \t\r\n") == jws.npos) {
-        data["error"] = tr.text(say("Select the certificate file or paste its contents."));
+        data["error"] = tr.text(msg("Select the certificate file or paste its contents."));
         co_return site::to_response(ctx.pages.render_content("certificate_check", data, tr.seen_by), 422);
     }
     const auto checked = co_await ctx.db.snapshot([&](db::transaction& tx) { return verify_jws(tx, jws); });
@@ -185,10 +186,10 @@ async::task<http::response> handle_verify_certificate(
 } // namespace
 
 async::task<http::response> render_certificate_page(
-    const context& ctx, http::request& request, const visitor& who, const rejected_name& error)
+    const context& ctx, http::request& request, const visitor& viewer, const rejected_name& error)
 {
     const auto checked = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        verified_certificate out{find_readable_certificate(tx, request, who)};
+        verified_certificate out{find_readable_certificate(tx, request, viewer)};
         if (!out.found)
             return out;
         out.verdict = verify_jws(tx, out.found->jws).verdict;
@@ -198,10 +199,10 @@ async::task<http::response> render_certificate_page(
         return out;
     });
     if (!checked.found)
-        co_return co_await erased_certificate_response(ctx, request, who);
+        co_return co_await erased_certificate_response(ctx, request, viewer);
     const auto& certificate = *checked.found;
     const auto& document = *certificate.newest;
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"holder", document.name}, {"document_title", document.title},
         {"facts", certificate_details_data(ctx, document, tr)},
         {"withdrawn_on", certificate.revoked_at ? tr.format_day(*certificate.revoked_at) : ""},
@@ -211,8 +212,8 @@ async::task<http::response> render_certificate_page(
     data["verdict"][std::string(base::name_of(checked.verdict))] = true;
     if (checked.verdict == authenticity::genuine)
         data["paper"] = document_view_data(ctx.pages.translations(), document, ctx.site_url);
-    if (certificate.user_id == who.user_id) {
-        auto& own = data["own"] = holder_actions_data(ctx, certificate, who);
+    if (certificate.user_id == viewer.user_id) {
+        auto& own = data["own"] = holder_actions_data(ctx, certificate, viewer);
         own.update({{"typed", error.error.empty() ? document.name : error.value}, {"error", error.error}});
         for (const auto* share_method : {"link", "pdf", "linkedin"})
             own["then"][share_method] =
@@ -221,7 +222,7 @@ async::task<http::response> render_certificate_page(
     auto part = ctx.pages.render_content("certificate", data, tr.seen_by);
     part.is_unlisted = true;
     part.summary = certificate.revoked_at
-                       ? tr.text(say("This certificate has been revoked"))
+                       ? tr.text(msg("This certificate has been revoked"))
                        : document.name + " " + document.text + " " + document.title + " · " + document.school;
     // Social networks keep an image by its URL, so a corrected name needs a new one.
     if (checked.verdict == authenticity::genuine)

@@ -28,7 +28,7 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int holders_per_page = 50;
 constexpr int csv_chunk_rows = 1000;
@@ -43,12 +43,13 @@ std::string admin_certificate_path(const base::uuid& certificate_id)
 struct holder_search
 {
     std::string show; // "", "week", "earned" or "revoked"
-    holder_filter only;
+    holder_filter filter;
 
-    // The query for `shown`, without the cursor.
-    std::string to_query_string(const std::string& shown) const
+    // The query for `state_filter`, without the cursor.
+    std::string to_query_string(const std::string& state_filter) const
     {
-        return "?show=" + shown + (only.template_id ? "&template=" + base::to_string(*only.template_id) : "");
+        return "?show=" + state_filter +
+               (filter.template_id ? "&template=" + base::to_string(*filter.template_id) : "");
     }
 };
 
@@ -56,16 +57,16 @@ holder_search parse_holder_search(const http::request& request)
 {
     site::query_reader query(request);
     holder_search out{query.text("show").value_or(""), {}};
-    out.only.template_id = query.text("template", site::validate_uuid);
-    out.only.cursor = query.text("cursor");
+    out.filter.template_id = query.text("template", site::validate_uuid);
+    out.filter.cursor = query.text("cursor");
     query.reject_unread_fields();
     if (out.show.empty())
         return out;
     site::validate_one_of(out.show, "show", {"week", "earned", "revoked"});
     if (out.show == "week")
-        out.only.earned_since = base::now() - recent_period;
+        out.filter.earned_since = base::now() - recent_period;
     else
-        out.only.state = base::find_api_enum<certificate_state>(out.show);
+        out.filter.state = base::find_api_enum<certificate_state>(out.show);
     return out;
 }
 
@@ -74,27 +75,28 @@ std::string holder_status_label(const site::page_translator& tr, const holder_ro
 {
     switch (row.state) {
     case certificate_state::issued:
-        return tr.text(say("Certificate issued"));
+        return tr.text(msg("Certificate issued"));
     case certificate_state::withdrawn:
-        return tr.text(say("Certificate revoked"));
+        return tr.text(msg("Certificate revoked"));
     case certificate_state::earned:
         break;
     }
     std::string missing;
-    for (const auto& one : row.missing)
-        missing += (missing.empty() ? "" : ", ") + tr.text(one == "exam"       ? say("exam")
-                                                           : one == "purchase" ? say("certificate purchase")
-                                                                               : say("student name"));
-    return tr.text(say("Pending: {missing}"), {{"missing", missing}});
+    for (const auto& requirement : row.missing)
+        missing +=
+            (missing.empty() ? "" : ", ") + tr.text(requirement == "exam"       ? msg("exam")
+                                                    : requirement == "purchase" ? msg("certificate purchase")
+                                                                                : msg("student name"));
+    return tr.text(msg("Pending: {missing}"), {{"missing", missing}});
 }
 
 nlohmann::json holder_row_data(const context& ctx, const site::page_translator& tr, const holder_row& row)
 {
-    const texts::localizer at_holder(ctx.pages.translations(), {tr.language(), row.time_zone});
+    const texts::localizer holder_localizer(ctx.pages.translations(), {tr.language(), row.time_zone});
     return {{"path", admin_certificate_path(row.certificate_id)},
         {"holder", site::name_or_email(row.name, row.email)}, {"template_title", row.title},
-        {"finished", at_holder.format_day(row.completed_at)}, {"state_text", holder_status_label(tr, row)},
-        {"is_" + std::string(base::name_of(row.state)), true}};
+        {"finished", holder_localizer.format_day(row.completed_at)},
+        {"state_text", holder_status_label(tr, row)}, {"is_" + std::string(base::name_of(row.state)), true}};
 }
 
 struct holder_list
@@ -106,25 +108,27 @@ struct holder_list
 };
 
 // The templates with their counts, and the chips above the list.
-nlohmann::json holder_overview_data(const site::page_translator& tr, const visitor& who,
-    const holder_list& found, const holder_search& search)
+nlohmann::json holder_overview_data(const site::page_translator& tr, const visitor& viewer,
+    const holder_list& list, const holder_search& search)
 {
-    const auto of_course = site::rights_of(who, site::right::course);
-    nlohmann::json out{{"no_template", found.templates.empty()}, {"may_template", of_course.can_edit_any()}};
+    const auto course_rights = site::rights_of(viewer, site::right::course);
+    nlohmann::json out{
+        {"no_template", list.templates.empty()}, {"may_template", course_rights.can_edit_any()}};
     holder_counts sum;
-    for (const auto& one : found.templates) {
-        const auto at = std::ranges::find(found.counts, one.template_id, &holder_counts::template_id);
-        const auto counts = at == found.counts.end() ? holder_counts() : *at;
+    for (const auto& definition : list.templates) {
+        const auto at = std::ranges::find(list.counts, definition.template_id, &holder_counts::template_id);
+        const auto counts = at == list.counts.end() ? holder_counts() : *at;
         const bool may_change =
-            std::ranges::all_of(one.courses, [&](auto id) { return of_course.can_edit(id); });
-        out["templates"].push_back({{"template_title", one.title}, {"is_enabled", one.is_enabled},
-            {"exam_id", one.exam_id ? base::to_string(*one.exam_id) : ""},
-            {"path", may_change ? template_editor_path(one.template_id) : ""},
-            {"issued", tr.number(counts.issued)}, {"template_id", base::to_string(one.template_id)}});
+            std::ranges::all_of(definition.courses, [&](auto id) { return course_rights.can_edit(id); });
+        out["templates"].push_back({{"template_title", definition.title},
+            {"is_enabled", definition.is_enabled},
+            {"exam_id", definition.exam_id ? base::to_string(*definition.exam_id) : ""},
+            {"path", may_change ? template_editor_path(definition.template_id) : ""},
+            {"issued", tr.number(counts.issued)}, {"template_id", base::to_string(definition.template_id)}});
         sum = {{}, sum.issued + counts.issued, sum.earned + counts.earned, sum.withdrawn + counts.withdrawn,
             sum.recent + counts.recent};
     }
-    const bool is_narrowed = search.only.template_id.has_value();
+    const bool is_narrowed = search.filter.template_id.has_value();
     const auto chip = [&](const std::string& show, std::string_view name, std::int64_t count) {
         if (count > 0 || show == search.show)
             out["chips"].push_back(
@@ -132,151 +136,154 @@ nlohmann::json holder_overview_data(const site::page_translator& tr, const visit
                     {"count", is_narrowed ? "" : tr.number(count)}, {"chosen", show == search.show}});
     };
     const auto all = sum.issued + sum.earned + sum.withdrawn;
-    chip("", say("All graduates"), all);
-    chip("week", say("Last 7 days"), sum.recent);
-    chip("earned", say("Awaiting certificate"), sum.earned);
-    chip("revoked", say("Revoked certificates"), sum.withdrawn);
+    chip("", msg("All graduates"), all);
+    chip("week", msg("Last 7 days"), sum.recent);
+    chip("earned", msg("Awaiting certificate"), sum.earned);
+    chip("revoked", msg("Revoked certificates"), sum.withdrawn);
     out["has_holders"] = all > 0;
     out["is_narrowed"] = is_narrowed;
     return out;
 }
 
 http::response render_with_certificates_tab(
-    const context& ctx, const visitor& who, std::string_view page, nlohmann::json data, int status = 200)
+    const context& ctx, const visitor& viewer, std::string_view page, nlohmann::json data, int status = 200)
 {
-    data["tab"] = staff_tabs_data(who, "certificates");
-    auto part = ctx.pages.render_content(page, data, site::reader_of(who));
+    data["tab"] = staff_tabs_data(viewer, "certificates");
+    auto part = ctx.pages.render_content(page, data, site::reader_of(viewer));
     part.is_wide = true;
     return site::to_response(part, status);
 }
 
-async::task<http::response> holder_list_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> holder_list_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto search = parse_holder_search(request);
-    const auto rights = site::rights_of(who);
+    const auto rights = site::rights_of(viewer);
     nlohmann::json actions;
-    auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        actions = site::audience_actions(tx, who, "graduates");
+    auto list = co_await ctx.db.snapshot([&](db::transaction& tx) {
+        actions = site::audience_actions(tx, viewer, "graduates");
         holder_list out{list_visible_templates(tx, rights),
             count_holders(tx, rights, base::now() - recent_period),
-            list_holders(tx, rights, search.only, holders_per_page + 1)};
-        out.links = {tx, who, out.rows, &holder_row::user_id};
+            list_holders(tx, rights, search.filter, holders_per_page + 1)};
+        out.links = {tx, viewer, out.rows, &holder_row::user_id};
         return out;
     });
-    const site::page_translator tr(ctx.pages, who);
-    auto data = holder_overview_data(tr, who, found, search);
+    const site::page_translator tr(ctx.pages, viewer);
+    auto data = holder_overview_data(tr, viewer, list, search);
     data["audience_actions"] = actions;
     const auto query = search.to_query_string(search.show);
-    if (site::drop_extra_row(found.rows, holders_per_page))
+    if (site::drop_extra_row(list.rows, holders_per_page))
         data["earlier"] =
-            "/admin/rewards" + query + "&cursor=" + base::percent_encode(cursor_after(found.rows.back()));
-    for (const auto& row : found.rows)
-        found.links.add_to(data["holders"].emplace_back(holder_row_data(ctx, tr, row)), row.user_id,
+            "/admin/rewards" + query + "&cursor=" + base::percent_encode(cursor_after(list.rows.back()));
+    for (const auto& row : list.rows)
+        list.links.add_to(data["holders"].emplace_back(holder_row_data(ctx, tr, row)), row.user_id,
             site::name_or_email(row.name, row.email));
-    data["nobody"] = found.rows.empty();
-    if (site::rights_of(who, site::right::exports).is_staff())
+    data["nobody"] = list.rows.empty();
+    if (site::rights_of(viewer, site::right::exports).is_staff())
         data["csv"] = "/admin/rewards/csv" + query;
-    co_return render_with_certificates_tab(ctx, who, "certificate_holders", std::move(data));
+    co_return render_with_certificates_tab(ctx, viewer, "certificate_holders", std::move(data));
 }
 
-// Advances `only` to the next chunk.
-async::task<site::csv_chunk> next_holders_csv_chunk(
-    const context& ctx, site::staff_rights rights, site::csv_writer csv, std::shared_ptr<holder_filter> only)
+// Advances `filter` to the next chunk.
+async::task<site::csv_chunk> next_holders_csv_chunk(const context& ctx, site::staff_rights rights,
+    site::csv_writer csv, std::shared_ptr<holder_filter> filter)
 {
     const auto rows = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return list_holders(tx, rights, *only, csv_chunk_rows); });
+        [&](db::transaction& tx) { return list_holders(tx, rights, *filter, csv_chunk_rows); });
     const auto time = [](const std::optional<base::time_point>& t) { return t ? base::to_iso8601(*t) : ""; };
     site::csv_chunk out{"", rows.size() < csv_chunk_rows};
     for (const auto& holder : rows) {
         std::string missing;
-        for (const auto& one : holder.missing)
-            missing += (missing.empty() ? "" : " ") + one;
+        for (const auto& requirement : holder.missing)
+            missing += (missing.empty() ? "" : " ") + requirement;
         out.rows += csv.format_row({holder.name, site::display_email(holder.email), holder.title,
             std::string(base::api_name_of(holder.state)), missing, time(holder.earned_at),
             time(holder.issued_at), time(holder.revoked_at), holder.revocation_reason.value_or(""),
             holder.version == 0 ? "" : ctx.site_url + certificate_path(holder.code)});
-        only->cursor = cursor_after(holder);
+        filter->cursor = cursor_after(holder);
     }
     co_return out;
 }
 
-async::task<http::response> export_holders_csv(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> export_holders_csv(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto only = std::make_shared<holder_filter>(parse_holder_search(request).only);
-    only->cursor.reset();
-    const auto rights = site::rights_of(who, site::right::students);
-    const auto by = who.as_actor(request);
+    const auto filter = std::make_shared<holder_filter>(parse_holder_search(request).filter);
+    filter->cursor.reset();
+    const auto rights = site::rights_of(viewer, site::right::students);
+    const auto by = viewer.as_actor(request);
     co_await ctx.db.transact([&](db::transaction& tx) {
         std::set<std::int64_t> courses;
-        for (const auto& one : list_visible_templates(tx, rights))
-            if (only->template_id.value_or(one.template_id) == one.template_id)
-                courses.insert(one.courses.begin(), one.courses.end());
-        site::require_can_export(who, site::right::students, courses);
+        for (const auto& definition : list_visible_templates(tx, rights))
+            if (filter->template_id.value_or(definition.template_id) == definition.template_id)
+                courses.insert(definition.courses.begin(), definition.courses.end());
+        site::require_can_export(viewer, site::right::students, courses);
         for (const auto id : courses)
             site::write_audit(tx, "rewards", by, "certificate.download", "course/" + std::to_string(id),
                 nullptr, {{"table", "certificates"}});
     }); // before the first byte, so that no download goes unrecorded
-    const site::csv_writer csv(who.language);
+    const site::csv_writer csv(viewer.language);
     std::vector<std::string> headings;
-    for (const auto heading : {say("Name"), say("Email"), say("Certificate"), say("Status"),
-             say("Still required"), say("Date earned"), say("Date issued"), say("Date revoked"),
-             say("Reason"), say("Certificate link")})
-        headings.push_back(ctx.pages.text(who.language, heading));
+    for (const auto heading : {msg("Name"), msg("Email"), msg("Certificate"), msg("Status"),
+             msg("Still required"), msg("Date earned"), msg("Date issued"), msg("Date revoked"),
+             msg("Reason"), msg("Certificate link")})
+        headings.push_back(ctx.pages.text(viewer.language, heading));
     co_return site::csv_stream("certificates.csv", csv.format_row(headings),
-        [&ctx, rights, csv, only] { return next_holders_csv_chunk(ctx, rights, csv, only); });
+        [&ctx, rights, csv, filter] { return next_holders_csv_chunk(ctx, rights, csv, filter); });
 }
 
 async::task<http::response> render_holder_details(
-    const context& ctx, const visitor& who, base::uuid id, std::string error)
+    const context& ctx, const visitor& viewer, base::uuid id, std::string error)
 {
-    const auto rights = site::rights_of(who);
-    certificate whole;
+    const auto rights = site::rights_of(viewer);
+    certificate details;
     site::contact_links links;
     const auto row = co_await ctx.db.snapshot([&](db::transaction& tx) {
         auto out = load_visible_holder(tx, rights, id);
-        links = {tx, who, {out.user_id}};
-        whole = find_certificate(tx, id).value();
+        links = {tx, viewer, {out.user_id}};
+        details = find_certificate(tx, id).value();
         return out;
     });
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto data = holder_row_data(ctx, tr, row);
     data.update({{"error", error}, {"holder_name", row.name}, {"is_shared", row.is_shared},
-        {"is_refunded", whole.is_refunded()}, {"why", row.revocation_reason.value_or("")},
+        {"is_refunded", details.is_refunded()}, {"why", row.revocation_reason.value_or("")},
         {"may_change",
             std::ranges::all_of(row.courses, [&](auto course) { return rights.can_edit(course); })}});
     links.add_to(data, row.user_id, site::name_or_email("", row.email));
     if (row.revoked_at)
         data["withdrawn_on"] = tr.format_day(*row.revoked_at);
-    if (whole.newest) {
-        data["paper"] = document_view_data(ctx.pages.translations(), *whole.newest, ctx.site_url);
+    if (details.newest) {
+        data["paper"] = document_view_data(ctx.pages.translations(), *details.newest, ctx.site_url);
         data["public_path"] = certificate_path(row.code);
     }
     co_return render_with_certificates_tab(
-        ctx, who, "certificate_holder", std::move(data), error.empty() ? 200 : 422);
+        ctx, viewer, "certificate_holder", std::move(data), error.empty() ? 200 : 422);
 }
 
 async::task<http::response> holder_details_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    return render_holder_details(ctx, who, site::path_uuid(request, "id"), "");
+    return render_holder_details(ctx, viewer, site::path_uuid(request, "id"), "");
 }
 
 // A crash before COMMIT changes nothing, and so does a form that is sent again.
 async::task<http::response> handle_certificate_action(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto field = certificate_action_field(request);
     auto f = site::submitted_form(request);
-    const auto entered = field.empty() ? field : f.text(field.c_str());
+    const auto field_value = field.empty() ? field : f.text(field.c_str());
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    const auto error = co_await site::catch_form_error_text(ctx.pages, who,
-        ctx.db.transact(
-            [&](db::transaction& tx) { apply_certificate_action(tx, ctx, who, by, id, field, entered); }));
+    const auto by = viewer.as_actor(request);
+    const auto error =
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            apply_certificate_action(tx, ctx, viewer, by, id, field, field_value);
+        }));
     if (!error.empty())
-        co_return co_await render_holder_details(ctx, who, id, error);
+        co_return co_await render_holder_details(ctx, viewer, id, error);
     co_return http::response::redirect(admin_certificate_path(id));
 }
 
@@ -287,15 +294,15 @@ std::string certificate_action_field(const http::request& request)
     return request.path.ends_with("/name") ? "name" : request.path.ends_with("/revoke") ? "reason" : "";
 }
 
-void apply_certificate_action(db::transaction& tx, const context& ctx, const visitor& who,
+void apply_certificate_action(db::transaction& tx, const context& ctx, const visitor& viewer,
     const site::actor& by, const base::uuid& certificate_id, const std::string& field,
-    const std::string& entered)
+    const std::string& field_value)
 {
-    require_holder_permission(tx, site::rights_of(who), certificate_id);
+    require_holder_permission(tx, site::rights_of(viewer), certificate_id);
     if (field == "name")
-        set_holder_name(tx, make_signing_context(ctx), by, name_editor::staff, certificate_id, entered);
+        set_holder_name(tx, make_signing_context(ctx), by, name_editor::staff, certificate_id, field_value);
     else if (field == "reason")
-        revoke_certificate(tx, by, who.user_id, certificate_id, entered);
+        revoke_certificate(tx, by, viewer.user_id, certificate_id, field_value);
     else
         restore_certificate(tx, by, certificate_id);
 }

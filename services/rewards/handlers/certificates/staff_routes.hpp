@@ -27,13 +27,13 @@ inline std::string template_editor_path(const base::uuid& template_id)
 // to …/restore.
 std::string certificate_action_field(const http::request& request);
 // Checks the permission, and makes the change that `field` stands for. Throws site::request_error.
-void apply_certificate_action(db::transaction& tx, const context& ctx, const visitor& who,
+void apply_certificate_action(db::transaction& tx, const context& ctx, const visitor& viewer,
     const site::actor& by, const base::uuid& certificate_id, const std::string& field,
-    const std::string& entered);
+    const std::string& field_value);
 
 // Gives the template the image in `file` as its signature; an empty `file` removes the signature. Only the pixels are
 // kept. Throws site::request_error naming "picture", or as lock_own_template(); async::busy. One transaction writes.
 async::task<void> update_signature_image(
-    const context& ctx, const visitor& who, site::actor by, base::uuid template_id, std::string file);
+    const context& ctx, const visitor& viewer, site::actor by, base::uuid template_id, std::string file);
 
 } // namespace coursegate::rewards

@@ -15,8 +15,8 @@ std::vector<site::inner_route> holder_page_routes(const context& ctx); // /certi
 std::vector<site::inner_route> public_certificate_routes(const context& ctx); // the page, the PDF, the check
 std::vector<site::inner_route> holder_api_routes(const context& ctx);         // /v1/me/certificates
 
-// The certificate that the path's {code} names. Throws site::request_error (not_found) unless it is `who`'s own.
-certificate load_own_certificate(db::transaction& tx, const http::request& request, const visitor& who);
+// The certificate that the path's {code} names. Throws site::request_error (not_found) unless it is `viewer`'s own.
+certificate load_own_certificate(db::transaction& tx, const http::request& request, const visitor& viewer);
 
 // "/certificates/CODE/certificate.pdf"
 std::string certificate_pdf_path(const std::string& code);
@@ -25,7 +25,7 @@ std::string certificate_pdf_path(const std::string& code);
 std::string linkedin_add_certificate_url(const certificate_document& document, const std::string& site_url);
 
 // The data of certificate_actions.part.html: the holder's buttons. `certificate` is issued or revoked.
-nlohmann::json holder_actions_data(const context& ctx, const certificate& certificate, const visitor& who);
+nlohmann::json holder_actions_data(const context& ctx, const certificate& certificate, const visitor& viewer);
 
 // A name that was rejected, for the form that comes back.
 struct rejected_name
@@ -35,8 +35,8 @@ struct rejected_name
 };
 
 // The page of the path's {code}; 422 with a `rejected_name`. Throws site::request_error (not_found) alike for an
-// unknown code and for a page that is closed to `who`.
+// unknown code and for a page that is closed to `viewer`.
 async::task<http::response> render_certificate_page(
-    const context& ctx, http::request& request, const visitor& who, const rejected_name& error);
+    const context& ctx, http::request& request, const visitor& viewer, const rejected_name& error);
 
 } // namespace coursegate::rewards

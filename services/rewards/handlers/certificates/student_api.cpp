@@ -43,29 +43,29 @@ nlohmann::json pending_certificate_json(const pending_certificate& pending)
 }
 
 async::task<http::response> list_own_certificates_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const auto found =
-        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_own_certificates(tx, who.user_id); });
+    const auto found = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_own_certificates(tx, viewer.user_id); });
     nlohmann::json out{{"certificates", nlohmann::json::array()}, {"unearned", nlohmann::json::array()}};
     for (const auto& c : found.held)
         out["certificates"].push_back(own_certificate_json(ctx, c));
-    for (const auto& p : found.prospects)
+    for (const auto& p : found.pending_certificates)
         out["unearned"].push_back(pending_certificate_json(p));
     co_return http::response::json(200, out);
 }
 
 async::task<http::response> update_own_certificate_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto name = body.optional_text("name");
     const auto is_shared = body.optional_flag("is_shared");
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        auto certificate = load_own_certificate(tx, request, who);
+        auto certificate = load_own_certificate(tx, request, viewer);
         if (name)
             certificate = set_holder_name(
                 tx, make_signing_context(ctx), by, name_editor::holder, certificate.certificate_id, *name);

@@ -37,17 +37,17 @@ constexpr site::image_field signature_field{"picture", {600, 162, 40 * 1024}, im
 struct template_form_values
 {
     std::string title, text, language, signer, signer_role, exam_id;
-    std::string tells;   // "on": students who have finished already get a notification
-    std::string counted; // how many certificates the page has announced
-    std::string is_sold; // "on"
+    std::string notifies; // "on": students who have finished already get a notification
+    std::string counted;  // how many certificates the page has announced
+    std::string is_sold;  // "on"
     std::vector<std::int64_t> courses;
 };
-BOOST_DESCRIBE_STRUCT(
-    template_form_values, (), (title, text, language, signer, signer_role, exam_id, tells, counted, is_sold))
+BOOST_DESCRIBE_STRUCT(template_form_values, (),
+    (title, text, language, signer, signer_role, exam_id, notifies, counted, is_sold))
 
 template_form_values read_template_form(site::form& form)
 {
-    auto out = site::read_fields<template_form_values>(form, {"exam_id", "tells", "counted", "is_sold"});
+    auto out = site::read_fields<template_form_values>(form, {"exam_id", "notifies", "counted", "is_sold"});
     for (const auto& id : form.checked_boxes("courses-"))
         out.courses.push_back(site::validate_stepik_id(id, "courses"));
     form.reject_unread_fields();
@@ -64,13 +64,13 @@ std::optional<template_form_values> parse_template_query(const http::request& re
     return read_template_form(f);
 }
 
-std::string template_form_query_string(const template_form_values& entered)
+std::string template_form_query_string(const template_form_values& values)
 {
     std::string out;
-    const auto fields = site::json_of(entered);
+    const auto fields = site::json_of(values);
     for (const auto& [name, value] : fields.items())
         out += (out.empty() ? "?" : "&") + name + "=" + base::percent_encode(value.get<std::string>());
-    for (const auto id : entered.courses)
+    for (const auto id : values.courses)
         out += "&courses-" + std::to_string(id) + "=on";
     return out;
 }
@@ -85,21 +85,21 @@ template_form_values template_to_form_values(
         "", "", saved.is_sold ? "on" : "", saved.courses};
 }
 
-certificate_template parse_template_form(db::transaction& tx, const context& ctx, const visitor& who,
-    certificate_template out, const template_form_values& entered)
+certificate_template parse_template_form(db::transaction& tx, const context& ctx, const visitor& viewer,
+    certificate_template out, const template_form_values& values)
 {
-    out.courses = entered.courses;
+    out.courses = values.courses;
     out.exam_id.reset();
-    if (!entered.exam_id.empty())
-        out.exam_id = site::validate_uuid(entered.exam_id, "exam_id");
-    out.language = entered.language;
-    out.title = entered.title;
-    out.text = entered.text;
-    out.signer = entered.signer;
-    out.signer_role = entered.signer_role;
-    out.is_sold = entered.is_sold == "on";
-    out.notifies_past_graduates = entered.tells == "on";
-    return validate_template(tx, ctx.pages.translations(), site::rights_of(who), std::move(out));
+    if (!values.exam_id.empty())
+        out.exam_id = site::validate_uuid(values.exam_id, "exam_id");
+    out.language = values.language;
+    out.title = values.title;
+    out.text = values.text;
+    out.signer = values.signer;
+    out.signer_role = values.signer_role;
+    out.is_sold = values.is_sold == "on";
+    out.notifies_past_graduates = values.notifies == "on";
+    return validate_template(tx, ctx.pages.translations(), site::rights_of(viewer), std::move(out));
 }
 
 certificate_template blank_template(const base::uuid& template_id)
@@ -119,19 +119,19 @@ struct template_preview
 };
 
 template_preview build_template_preview(
-    db::transaction& tx, const context& ctx, const visitor& who, certificate_template wanted)
+    db::transaction& tx, const context& ctx, const visitor& viewer, certificate_template desired)
 {
-    template_preview out{std::move(wanted), {}, {}, {}};
+    template_preview out{std::move(desired), {}, {}, {}};
     out.forecast = forecast_issuance(tx, out.proposed);
     out.default_title = default_certificate_title(tx, out.proposed);
     // A student's name is only for those who see the students.
-    const auto of_students = site::rights_of(who, site::right::students);
+    const auto student_rights = site::rights_of(viewer, site::right::students);
     auto name = out.forecast.longest_name;
     if (name.empty() ||
-        !std::ranges::all_of(out.proposed.courses, [&](auto id) { return of_students.can_view(id); }))
-        name = ctx.pages.text(out.proposed.language, texts::say("Alexandra Constantinescu"));
+        !std::ranges::all_of(out.proposed.courses, [&](auto id) { return student_rights.can_view(id); }))
+        name = ctx.pages.text(out.proposed.language, texts::msg("Alexandra Constantinescu"));
     out.sample = build_certificate_document(tx, out.proposed, name);
-    out.sample.time_zone = who.time_zone;
+    out.sample.time_zone = viewer.time_zone;
     return out;
 }
 
@@ -149,10 +149,10 @@ struct template_view
 
 // Without `sent` the template must exist. Throws site::request_error for a wrong form, unless `is_wrong` says that it
 // is.
-template_view load_template_view(db::transaction& tx, const context& ctx, const visitor& who,
+template_view load_template_view(db::transaction& tx, const context& ctx, const visitor& viewer,
     const base::uuid& id, const std::optional<template_form_values>& sent, bool is_wrong)
 {
-    const auto rights = site::rights_of(who);
+    const auto rights = site::rights_of(viewer);
     template_view out;
     out.saved = find_own_template(tx, rights, id);
     if (!out.saved && !sent)
@@ -164,47 +164,48 @@ template_view load_template_view(db::transaction& tx, const context& ctx, const 
     out.offer = find_best_product_for_item(tx, id);
     out.is_unused = out.saved && is_unused_template(tx, id);
     if (!sent)
-        out.preview = build_template_preview(tx, ctx, who, *out.saved);
+        out.preview = build_template_preview(tx, ctx, viewer, *out.saved);
     else if (!is_wrong && !out.courses.empty())
-        out.preview = build_template_preview(
-            tx, ctx, who, parse_template_form(tx, ctx, who, out.saved.value_or(blank_template(id)), *sent));
+        out.preview = build_template_preview(tx, ctx, viewer,
+            parse_template_form(tx, ctx, viewer, out.saved.value_or(blank_template(id)), *sent));
     return out;
 }
 
 // "Enabling it issues 214 certificates now", and who would still wait.
 nlohmann::json issuance_forecast_data(const site::page_translator& tr, const template_view& view)
 {
-    using texts::say;
-    const auto& would = view.preview->forecast;
+    using texts::msg;
+    const auto& forecast = view.preview->forecast;
     const bool is_enabled = view.saved && view.saved->is_enabled;
-    const bool decides = !is_enabled || may_issue_new_certificates(view.saved, view.preview->proposed);
-    const auto issued_count = would.at_once;
-    nlohmann::json out{{"asks_to_tell", decides && issued_count > 0}, {"lines", nlohmann::json::array()}};
-    if (!decides)
+    const bool is_undecided = !is_enabled || may_issue_new_certificates(view.saved, view.preview->proposed);
+    const auto issued_count = forecast.eligible_now;
+    nlohmann::json out{
+        {"offers_notification", is_undecided && issued_count > 0}, {"lines", nlohmann::json::array()}};
+    if (!is_undecided)
         out["gives"] = issued_count == 0 ? ""
-                                         : tr.plural(say("{n} certificate is being issued."),
-                                               say("{n} certificates are being issued."), issued_count);
+                                         : tr.plural(msg("{n} certificate is being issued."),
+                                               msg("{n} certificates are being issued."), issued_count);
     else if (issued_count == 0)
         out["gives"] = tr.text(
             is_enabled
-                ? say("This change will not issue any certificates now.")
-                : say("No one is eligible yet. Students will receive it automatically on completion."));
+                ? msg("This change will not issue any certificates now.")
+                : msg("No one is eligible yet. Students will receive it automatically on completion."));
     else if (is_enabled)
-        out["gives"] = tr.plural(say("Saving this change issues {n} certificate now."),
-            say("Saving this change issues {n} certificates now."), issued_count);
+        out["gives"] = tr.plural(msg("Saving this change issues {n} certificate now."),
+            msg("Saving this change issues {n} certificates now."), issued_count);
     else
-        out["gives"] = tr.plural(say("Enabling it issues {n} certificate now."),
-            say("Enabling it issues {n} certificates now."), issued_count);
-    const auto add = [&](int count, std::string_view what) {
+        out["gives"] = tr.plural(msg("Enabling it issues {n} certificate now."),
+            msg("Enabling it issues {n} certificates now."), issued_count);
+    const auto add = [&](int count, std::string_view label) {
         if (count > 0)
-            out["lines"].push_back({{"line", tr.text(what, {{"count", tr.number(count)}})}});
+            out["lines"].push_back({{"line", tr.text(label, {{"count", tr.number(count)}})}});
     };
-    add(would.already, say("Already have this certificate: {count}"));
-    add(would.without_account, say("Completed, but no account here yet: {count}"));
-    add(would.without_exam, say("Completed, but exam not passed: {count}"));
-    add(would.without_purchase, say("Completed, but certificate not purchased: {count}"));
-    add(would.without_name, say("Completed, but no name provided: {count}"));
-    for (const auto id : would.unfinishable)
+    add(forecast.already_issued, msg("Already have this certificate: {count}"));
+    add(forecast.without_account, msg("Completed, but no account here yet: {count}"));
+    add(forecast.without_exam, msg("Completed, but exam not passed: {count}"));
+    add(forecast.without_purchase, msg("Completed, but certificate not purchased: {count}"));
+    add(forecast.without_name, msg("Completed, but no name provided: {count}"));
+    for (const auto id : forecast.unfinishable_courses)
         out["unfinishable"].push_back({{"course_title", site::find_course_title(view.courses, id)}});
     out["has_empty_exam"] = std::ranges::any_of(view.exams, [&](const exam& exam) {
         return exam.exam_id == view.preview->proposed.exam_id && exam.attempt_size() == 0;
@@ -214,155 +215,157 @@ nlohmann::json issuance_forecast_data(const site::page_translator& tr, const tem
 
 nlohmann::json template_form_options(const template_view& view, const base::uuid& id)
 {
-    const auto& entered = view.values;
+    const auto& values = view.values;
     nlohmann::json out{{"has_exams", !view.exams.empty()}, {"no_course", view.courses.empty()},
-        {"has_others", view.others.size() > (view.saved ? 1u : 0u)}, {"in_" + entered.language, true}};
+        {"has_others", view.others.size() > (view.saved ? 1u : 0u)}, {"in_" + values.language, true}};
     for (const auto& c : view.courses)
         out["courses"].push_back({{"id", c.course_id}, {"course_title", c.title},
-            {"chosen", std::ranges::find(entered.courses, c.course_id) != entered.courses.end()}});
+            {"chosen", std::ranges::find(values.courses, c.course_id) != values.courses.end()}});
     for (const auto& exam : view.exams)
         out["exams"].push_back({{"id", base::to_string(exam.exam_id)}, {"exam_title", exam.title},
             {"course_title", site::find_course_title(view.courses, exam.course_id)},
-            {"chosen", entered.exam_id == base::to_string(exam.exam_id)}});
+            {"chosen", values.exam_id == base::to_string(exam.exam_id)}});
     for (const auto& other : view.others)
         out["others"].push_back({{"path", template_editor_path(other.template_id)},
             {"other_title", other.title}, {"chosen", other.template_id == id}});
     return out;
 }
 
-http::response render_template_view(const context& ctx, const visitor& who, const base::uuid& id,
-    const template_view& view, const std::string& error, bool asks_again)
+http::response render_template_view(const context& ctx, const visitor& viewer, const base::uuid& id,
+    const template_view& view, const std::string& error, bool needs_reconfirmation)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     auto data = template_form_options(view, id);
-    data.update({{"tab", staff_tabs_data(who, "certificates")}, {"action", template_editor_path(id)},
+    data.update({{"tab", staff_tabs_data(viewer, "certificates")}, {"action", template_editor_path(id)},
         {"error", error}, {"template_id", base::to_string(id)}, {"typed", site::json_of(view.values)},
-        {"heading", view.saved ? view.saved->title : tr.text(texts::say("New certificate"))},
+        {"heading", view.saved ? view.saved->title : tr.text(texts::msg("New certificate"))},
         {"is_saved", view.saved.has_value()}, {"is_enabled", view.saved && view.saved->is_enabled},
         {"has_signature", view.saved && view.saved->signature}, {"is_unused", view.is_unused},
-        {"asks_again", asks_again}, {"counted", view.values.counted}});
-    const auto of_sales = site::rights_of(who, site::right::sales);
+        {"needs_reconfirmation", needs_reconfirmation}, {"counted", view.values.counted}});
+    const auto sales_rights = site::rights_of(viewer, site::right::sales);
     // If billing was disabled before a price was set, the author can still make the certificate free.
     data["may_sell"] = (slices::is_enabled("billing") || !view.values.is_sold.empty()) &&
-                       std::ranges::all_of(
-                           view.values.courses, [&](auto course_id) { return of_sales.can_edit(course_id); });
+                       std::ranges::all_of(view.values.courses,
+                           [&](auto course_id) { return sales_rights.can_edit(course_id); });
     if (view.saved)
-        data["sale"] = sale_status_data(view.offer, who, view.saved->courses.front(), true);
+        data["sale"] = sale_status_data(view.offer, viewer, view.saved->courses.front(), true);
     if (const auto& preview = view.preview)
         data.update({{"paper", document_view_data(ctx.pages.translations(), preview->sample, ctx.site_url)},
             {"forecast", issuance_forecast_data(tr, view)},
-            {"counted", std::to_string(preview->forecast.at_once)},
+            {"counted", std::to_string(preview->forecast.eligible_now)},
             {"sample", template_editor_path(id) + "/sample.pdf" + template_form_query_string(view.values)},
             {"lacks_school", preview->sample.school == site::name_of_school()},
-            {"is_owner", site::rights_of(who, site::right::owner).can_edit_any()},
+            {"is_owner", site::rights_of(viewer, site::right::owner).can_edit_any()},
             {"default_title", preview->default_title},
             {"default_text", default_certificate_text(ctx.pages.translations(), preview->proposed)}});
-    auto part = ctx.pages.render_content("certificate_template", data, site::reader_of(who));
+    auto part = ctx.pages.render_content("certificate_template", data, site::reader_of(viewer));
     part.is_wide = true;
     part.scripts = {ctx.pages.asset_path("certificate_template.js")};
     return site::to_response(part, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> load_and_render_template(const context& ctx, const visitor& who, base::uuid id,
-    std::optional<template_form_values> sent, std::string error = {}, bool asks_again = false)
+async::task<http::response> load_and_render_template(const context& ctx, const visitor& viewer, base::uuid id,
+    std::optional<template_form_values> sent, std::string error = {}, bool needs_reconfirmation = false)
 {
     const auto view = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return load_template_view(tx, ctx, who, id, sent, !error.empty()); });
-    co_return render_template_view(ctx, who, id, view, error, asks_again);
+        [&](db::transaction& tx) { return load_template_view(tx, ctx, viewer, id, sent, !error.empty()); });
+    co_return render_template_view(ctx, viewer, id, view, error, needs_reconfirmation);
 }
 
 async::task<http::response> template_editor_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    return load_and_render_template(ctx, who, site::path_uuid(request, "id"), parse_template_query(request));
+    return load_and_render_template(
+        ctx, viewer, site::path_uuid(request, "id"), parse_template_query(request));
 }
 
 // `?course=` chooses the course; else the first course that has no template does.
-async::task<http::response> new_template_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> new_template_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     auto course = query.id("course");
     query.reject_unread_fields();
-    const auto rights = site::rights_of(who);
+    const auto rights = site::rights_of(viewer);
     auto choose = [&](db::transaction& tx) {
-        const auto known = site::active_course_titles(tx, rights.editable_courses());
+        const auto course_titles = site::active_course_titles(tx, rights.editable_courses());
         const auto templates = list_visible_templates(tx, rights);
-        for (const auto& known_course : known)
+        for (const auto& known_course : course_titles)
             if (std::ranges::none_of(templates, [&](const certificate_template& o) {
                     return o.courses.front() == known_course.course_id;
                 }))
                 return std::optional(known_course.course_id);
-        return known.empty() ? std::nullopt : std::optional(known.front().course_id);
+        return course_titles.empty() ? std::nullopt : std::optional(course_titles.front().course_id);
     };
     if (!course)
         course = co_await ctx.db.snapshot(choose);
-    template_form_values entered;
-    entered.language = who.language;
-    entered.signer =
-        who.first_name + (who.first_name.empty() || who.last_name.empty() ? "" : " ") + who.last_name;
-    entered.signer_role =
-        entered.signer.empty() ? "" : ctx.pages.text(who.language, texts::say("Course author"));
+    template_form_values values;
+    values.language = viewer.language;
+    values.signer = viewer.first_name + (viewer.first_name.empty() || viewer.last_name.empty() ? "" : " ") +
+                    viewer.last_name;
+    values.signer_role =
+        values.signer.empty() ? "" : ctx.pages.text(viewer.language, texts::msg("Course author"));
     if (course)
-        entered.courses = {*course};
-    co_return co_await load_and_render_template(ctx, who, base::new_uuid(), entered);
+        values.courses = {*course};
+    co_return co_await load_and_render_template(ctx, viewer, base::new_uuid(), values);
 }
 
 // Where a course's tab leads: to the course's first template, or to the form for a new one.
 async::task<http::response> redirect_to_first_template(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto course = query.id("course");
     query.reject_unread_fields();
     const auto found = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(who)); });
-    for (const auto& one : found)
-        if (!course || std::ranges::find(one.courses, *course) != one.courses.end())
-            co_return http::response::redirect(template_editor_path(one.template_id));
+        [&](db::transaction& tx) { return list_visible_templates(tx, site::rights_of(viewer)); });
+    for (const auto& definition : found)
+        if (!course || std::ranges::find(definition.courses, *course) != definition.courses.end())
+            co_return http::response::redirect(template_editor_path(definition.template_id));
     co_return http::response::redirect(
         "/admin/rewards/new-template" + (course ? "?course=" + std::to_string(*course) : ""));
 }
 
-// The button `what` is "preview", "save" or "on". If more people would get the certificate than the page has
+// The button `intent` is "preview", "save" or "on". If more people would get the certificate than the page has
 // announced, nothing is saved, and the page comes back with the new number. A crash before COMMIT changes
 // nothing, and a form that is sent again saves the same values.
 async::task<http::response> handle_save_template(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     auto f = site::submitted_form(request);
-    const auto what = f.text_or("what", "save");
-    const auto entered = read_template_form(f);
-    const auto by = who.as_actor(request);
+    const auto intent = f.text_or("intent", "save");
+    const auto values = read_template_form(f);
+    const auto by = viewer.as_actor(request);
     bool is_saved = false;
     const auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
             is_saved = false;
-            const auto saved = find_own_template(tx, site::rights_of(who), id);
-            auto wanted = parse_template_form(tx, ctx, who, saved.value_or(blank_template(id)), entered);
-            wanted.is_enabled = wanted.is_enabled || what == "on";
-            const auto announced = site::validate_number(entered.counted.empty() ? "0" : entered.counted,
-                "counted", 0, std::numeric_limits<int>::max());
-            if (what == "preview" || (may_issue_new_certificates(saved, wanted) &&
-                                         forecast_issuance(tx, wanted).at_once > announced))
+            const auto saved = find_own_template(tx, site::rights_of(viewer), id);
+            auto desired = parse_template_form(tx, ctx, viewer, saved.value_or(blank_template(id)), values);
+            desired.is_enabled = desired.is_enabled || intent == "on";
+            const auto announced = site::validate_number(
+                values.counted.empty() ? "0" : values.counted, "counted", 0, std::numeric_limits<int>::max());
+            if (intent == "preview" || (may_issue_new_certificates(saved, desired) &&
+                                           forecast_issuance(tx, desired).eligible_now > announced))
                 return;
-            save_template(tx, by, who, wanted);
+            save_template(tx, by, viewer, desired);
             is_saved = true;
         }));
     if (!is_saved)
         co_return co_await load_and_render_template(
-            ctx, who, id, entered, error, error.empty() && what != "preview");
-    co_return http::response::redirect(template_editor_path(id) + (what == "on" ? "" : "#saved"));
+            ctx, viewer, id, values, error, error.empty() && intent != "preview");
+    co_return http::response::redirect(template_editor_path(id) + (intent == "on" ? "" : "#saved"));
 }
 
 async::task<http::response> download_sample_pdf(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto sent = parse_template_query(request);
     std::string signature;
     const auto sample = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto view = load_template_view(tx, ctx, who, id, sent, false);
+        const auto view = load_template_view(tx, ctx, viewer, id, sent, false);
         if (!view.preview)
             throw site::not_found("Certificate template not found.", "id");
         if (const auto& key = view.preview->sample.signature)
@@ -379,7 +382,7 @@ async::task<http::response> download_sample_pdf(
 }
 
 async::task<http::response> handle_signature_upload(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto form = site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body);
@@ -387,53 +390,53 @@ async::task<http::response> handle_signature_upload(
     std::string error;
     if (!file.empty() || !form.content("remove").empty())
         error = co_await site::catch_form_error_text(
-            ctx.pages, who, update_signature_image(ctx, who, who.as_actor(request), id, file));
+            ctx.pages, viewer, update_signature_image(ctx, viewer, viewer.as_actor(request), id, file));
     if (!error.empty())
-        co_return co_await load_and_render_template(ctx, who, id, std::nullopt, error);
+        co_return co_await load_and_render_template(ctx, viewer, id, std::nullopt, error);
     co_return http::response::redirect(template_editor_path(id));
 }
 
 async::task<http::response> handle_disable_template(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await ctx.db.transact([&](db::transaction& tx) {
-        lock_own_template(tx, site::rights_of(who), id);
+        lock_own_template(tx, site::rights_of(viewer), id);
         disable_template(tx, by, id);
     });
     co_return http::response::redirect(template_editor_path(id));
 }
 
 async::task<http::response> handle_delete_template(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            delete_template(tx, by, lock_own_template(tx, site::rights_of(who), id));
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            delete_template(tx, by, lock_own_template(tx, site::rights_of(viewer), id));
         }));
     if (!error.empty())
-        co_return co_await load_and_render_template(ctx, who, id, std::nullopt, error);
-    co_return http::response::redirect(certificates_tab_path(who));
+        co_return co_await load_and_render_template(ctx, viewer, id, std::nullopt, error);
+    co_return http::response::redirect(certificates_tab_path(viewer));
 }
 
 } // namespace
 
 async::task<void> update_signature_image(
-    const context& ctx, const visitor& who, site::actor by, base::uuid template_id, std::string file)
+    const context& ctx, const visitor& viewer, site::actor by, base::uuid template_id, std::string file)
 {
     co_await ctx.db.transact([&](db::transaction& tx) {
-        lock_own_template(tx, site::rights_of(who), template_id);
+        lock_own_template(tx, site::rights_of(viewer), template_id);
     }); // nothing is decoded for somebody else's template
     std::string png;
     if (!file.empty())
-        png = co_await site::reencode_image(who.user_id, signature_field, std::move(file));
+        png = co_await site::reencode_image(viewer.user_id, signature_field, std::move(file));
     co_await ctx.db.transact([&](db::transaction& tx) {
-        save_signature_image(tx, by, lock_own_template(tx, site::rights_of(who), template_id), png);
+        save_signature_image(tx, by, lock_own_template(tx, site::rights_of(viewer), template_id), png);
     });
 }
 

@@ -25,22 +25,22 @@ using exam_mutation = std::function<site::stored_response(db::transaction&, cons
 
 // Both work on the exam that the path names, for its own staff.
 async::task<http::response> run_exam_query(
-    const context& ctx, http::request& request, const visitor& who, exam_query read)
+    const context& ctx, http::request& request, const visitor& viewer, exam_query read)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.transact(
-        [&](db::transaction& tx) { return read(tx, load_editable_exam(tx, rights_of(who), id)); });
+        [&](db::transaction& tx) { return read(tx, load_editable_exam(tx, rights_of(viewer), id)); });
     co_return http::response::json(200, found);
 }
 
 async::task<http::response> run_exam_mutation(
-    const context& ctx, http::request& request, const visitor& who, exam_mutation change)
+    const context& ctx, http::request& request, const visitor& viewer, exam_mutation change)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by,
-        [&](db::transaction& tx) { return change(tx, by, lock_editable_exam(tx, rights_of(who), id)); });
+        [&](db::transaction& tx) { return change(tx, by, lock_editable_exam(tx, rights_of(viewer), id)); });
 }
 
 // What the body leaves out stays as it is in `exam`.
@@ -55,58 +55,62 @@ exam apply_exam_settings(exam exam, site::body_reader& body)
     return exam;
 }
 
-async::task<http::response> list_exams_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> list_exams_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.transact(
-        [&](db::transaction& tx) { return list_exams(tx, rights_of(who).viewable_courses()); });
+        [&](db::transaction& tx) { return list_exams(tx, rights_of(viewer).viewable_courses()); });
     co_return http::response::json(200, {{"exams", site::json_of(found)}});
 }
 
-async::task<http::response> create_exam_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> create_exam_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     exam desired;
     desired.course_id = site::validate_id(body.integer("course_id"), "course_id");
     desired = apply_exam_settings(desired, body);
-    site::require_can_edit(rights_of(who), desired.course_id, "course_id");
-    const auto by = who.as_actor(request);
+    site::require_can_edit(rights_of(viewer), desired.course_id, "course_id");
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(201, site::json_of(create_exam(tx, by, desired)));
     });
 }
 
-async::task<http::response> get_exam_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> get_exam_route(const context& ctx, http::request& request, const visitor& viewer)
 {
-    return run_exam_query(ctx, request, who, [](db::transaction& tx, const exam& exam) {
+    return run_exam_query(ctx, request, viewer, [](db::transaction& tx, const exam& exam) {
         auto out = site::json_of(exam);
         out["questions"] = site::json_of(list_questions(tx, exam.exam_id));
         return out;
     });
 }
 
-async::task<http::response> update_exam_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> update_exam_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     return run_exam_mutation(
-        ctx, request, who, [&](db::transaction& tx, const site::actor& by, const exam& exam) {
+        ctx, request, viewer, [&](db::transaction& tx, const site::actor& by, const exam& exam) {
             site::body_reader body(request);
             const auto desired = apply_exam_settings(exam, body);
-            update_exam_settings(tx, by, who, exam, desired);
+            update_exam_settings(tx, by, viewer, exam, desired);
             return site::json_response(200, site::json_of(desired));
         });
 }
 
-async::task<http::response> delete_exam_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> delete_exam_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     return run_exam_mutation(
-        ctx, request, who, [](db::transaction& tx, const site::actor& by, const exam& exam) {
+        ctx, request, viewer, [](db::transaction& tx, const site::actor& by, const exam& exam) {
             delete_exam(tx, by, exam);
             return site::stored_response{204, ""};
         });
 }
 
 async::task<http::response> save_question_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     question submitted;
@@ -125,8 +129,8 @@ async::task<http::response> save_question_route(
     const bool is_new = request.method == "POST";
     if (!is_new)
         submitted.question_id = site::path_uuid(request, "question");
-    return run_exam_mutation(
-        ctx, request, who, [submitted, is_new](db::transaction& tx, const site::actor& by, const exam& exam) {
+    return run_exam_mutation(ctx, request, viewer,
+        [submitted, is_new](db::transaction& tx, const site::actor& by, const exam& exam) {
             if (!is_new)
                 find_question(tx, exam, submitted.question_id);
             return site::json_response(is_new ? 201 : 200, json_of(save_question(tx, by, exam, submitted)));
@@ -134,11 +138,11 @@ async::task<http::response> save_question_route(
 }
 
 async::task<http::response> delete_question_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "question");
     return run_exam_mutation(
-        ctx, request, who, [id](db::transaction& tx, const site::actor& by, const exam& exam) {
+        ctx, request, viewer, [id](db::transaction& tx, const site::actor& by, const exam& exam) {
             delete_question(tx, by, exam, id);
             return site::stored_response{204, ""};
         });
@@ -147,75 +151,77 @@ async::task<http::response> delete_question_route(
 // API: ExamDraft.state.
 BOOST_DEFINE_ENUM_CLASS(draft_state, valid, duplicate, invalid)
 
-nlohmann::json question_draft_json(const context& ctx, const std::string& language, const question_draft& one)
+nlohmann::json question_draft_json(
+    const context& ctx, const std::string& language, const question_draft& draft)
 {
-    auto out = json_of(one.parsed);
-    out["question_id"] = site::json_or_null(one.parsed.question_id);
-    out["state"] = site::json_of(one.is_new()       ? draft_state::valid
-                                 : one.is_duplicate ? draft_state::duplicate
-                                                    : draft_state::invalid);
-    out["reason"] =
-        site::json_or_null(one.error.empty() ? "" : site::translate_error(ctx.pages, language, one.error));
+    auto out = json_of(draft.parsed);
+    out["question_id"] = site::json_or_null(draft.parsed.question_id);
+    out["state"] = site::json_of(draft.is_new()       ? draft_state::valid
+                                 : draft.is_duplicate ? draft_state::duplicate
+                                                      : draft_state::invalid);
+    out["reason"] = site::json_or_null(
+        draft.error.empty() ? "" : site::translate_error(ctx.pages, language, draft.error));
     return out;
 }
 
 async::task<http::response> import_questions_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto text = body.text("text");
     const auto lesson_id = body.optional_integer("lesson_id");
-    const bool is_dry = body.optional_flag("dry_run").value_or(false);
+    const bool is_dry_run = body.optional_flag("dry_run").value_or(false);
     body.reject_unread_fields();
-    const auto language = site::response_language(request, {}, who.language);
-    return run_exam_mutation(ctx, request, who,
-        [&ctx, text, lesson_id, is_dry, language](
+    const auto language = site::response_language(request, {}, viewer.language);
+    return run_exam_mutation(ctx, request, viewer,
+        [&ctx, text, lesson_id, is_dry_run, language](
             db::transaction& tx, const site::actor& by, const exam& exam) {
-            auto found = parse_questions(text, localized_true_false(ctx.pages, language));
-            if (!found.value)
-                throw site::invalid("text", found.error);
-            auto& drafts = found.value->drafts;
+            auto parsed = parse_questions(text, localized_true_false(ctx.pages, language));
+            if (!parsed.value)
+                throw site::invalid("text", parsed.error);
+            auto& drafts = parsed.value->drafts;
             validate_exam_lesson(tx, exam, lesson_id);
-            for (auto& one : drafts)
-                one.parsed.lesson_id = lesson_id;
-            if (is_dry)
+            for (auto& draft : drafts)
+                draft.parsed.lesson_id = lesson_id;
+            if (is_dry_run)
                 mark_duplicates(drafts, list_questions(tx, exam.exam_id));
-            nlohmann::json out{{"format", found.value->format},
-                {"added", is_dry ? 0 : import_question_drafts(tx, by, exam, drafts)}};
-            for (const auto& one : drafts) {
-                out["questions"].push_back(question_draft_json(ctx, language, one));
-                out["questions"].back()["line"] = one.line;
+            nlohmann::json out{{"format", parsed.value->format},
+                {"added", is_dry_run ? 0 : import_question_drafts(tx, by, exam, drafts)}};
+            for (const auto& draft : drafts) {
+                out["questions"].push_back(question_draft_json(ctx, language, draft));
+                out["questions"].back()["line"] = draft.line;
             }
             return site::json_response(200, out);
         });
 }
 
 async::task<http::response> list_stepik_steps_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto language = site::response_language(request, {}, who.language);
-    return run_exam_query(ctx, request, who, [&ctx, language](db::transaction& tx, const exam& exam) {
+    const auto language = site::response_language(request, {}, viewer.language);
+    return run_exam_query(ctx, request, viewer, [&ctx, language](db::transaction& tx, const exam& exam) {
         const auto offer = load_importable_steps(tx, exam);
         nlohmann::json out{{"state", site::json_of(offer.state)}, {"read_at", site::json_of(offer.read_at)},
             {"questions", nlohmann::json::array()}};
-        for (const auto& one : offer.drafts)
-            out["questions"].push_back(question_draft_json(ctx, language, one));
+        for (const auto& draft : offer.drafts)
+            out["questions"].push_back(question_draft_json(ctx, language, draft));
         return out;
     });
 }
 
 async::task<http::response> request_stepik_steps_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader(request).reject_unread_fields();
     return run_exam_mutation(
-        ctx, request, who, [](db::transaction& tx, const site::actor& by, const exam& exam) {
+        ctx, request, viewer, [](db::transaction& tx, const site::actor& by, const exam& exam) {
             request_stepik_steps(tx, by, exam);
             return site::stored_response{204, ""};
         });
 }
 
-async::task<http::response> import_steps_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> import_steps_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto ids = body.optional_integers("step_ids", max_questions);
@@ -223,28 +229,29 @@ async::task<http::response> import_steps_route(const context& ctx, http::request
     if (ids.empty())
         throw site::invalid("step_ids", "Specify at least one step.");
     return run_exam_mutation(
-        ctx, request, who, [ids](db::transaction& tx, const site::actor& by, const exam& exam) {
+        ctx, request, viewer, [ids](db::transaction& tx, const site::actor& by, const exam& exam) {
             return site::json_response(
                 200, {{"added", import_steps(tx, by, exam, std::set(ids.begin(), ids.end()))}});
         });
 }
 
 async::task<http::response> exam_statistics_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    return run_exam_query(ctx, request, who, [](db::transaction& tx, const exam& exam) {
+    return run_exam_query(ctx, request, viewer, [](db::transaction& tx, const exam& exam) {
         auto out = site::json_of(load_exam_totals(tx, exam.exam_id));
         out["questions"] = nlohmann::json::array();
         for (const auto& assessed : list_assessed_questions(tx, exam.exam_id))
             out["questions"].push_back({{"question_id", site::json_of(assessed.content.question_id)},
-                {"text", assessed.content.text}, {"asked_count", assessed.results.asked},
+                {"text", assessed.content.text}, {"asked_count", assessed.results.asked_count},
                 {"correct_count", assessed.results.right}, {"verdict", site::json_of(assessed.verdict)},
-                {"answer_counts", assessed.results.chosen}});
+                {"answer_counts", assessed.results.answer_counts}});
         return out;
     });
 }
 
-async::task<http::response> exam_results_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> exam_results_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader query(request);
@@ -253,7 +260,7 @@ async::task<http::response> exam_results_route(const context& ctx, http::request
     const int limit = query.limit(100, 500);
     query.reject_unread_fields();
     const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
-        load_viewable_exam(tx, rights_of(who), id);
+        load_viewable_exam(tx, rights_of(viewer), id);
         return list_exam_results(tx, id, {.search = search}, skip, limit + 1);
     });
     const auto shape = [](const student_exam_result& t) { return site::json_of(t); };
@@ -262,14 +269,14 @@ async::task<http::response> exam_results_route(const context& ctx, http::request
 }
 
 async::task<http::response> grant_attempt_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto user_id = site::path_uuid(request, "user");
     site::body_reader(request).reject_unread_fields();
-    return run_exam_mutation(
-        ctx, request, who, [user_id, &who](db::transaction& tx, const site::actor& by, const exam& exam) {
+    return run_exam_mutation(ctx, request, viewer,
+        [user_id, &viewer](db::transaction& tx, const site::actor& by, const exam& exam) {
             return site::json_response(
-                200, {{"attempts_left", grant_extra_attempt(tx, by, who, exam, user_id)}});
+                200, {{"attempts_left", grant_extra_attempt(tx, by, viewer, exam, user_id)}});
         });
 }
 

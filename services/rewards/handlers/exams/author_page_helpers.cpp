@@ -21,10 +21,10 @@ nlohmann::json exam_page_data(const exam& exam, const std::string& error)
     return {{"exam_title", exam.title}, {"exam_path", admin_exam_path(exam)}, {"error", error}};
 }
 
-http::response render_exam_staff_page(const context& ctx, const visitor& who, std::string_view page,
+http::response render_exam_staff_page(const context& ctx, const visitor& viewer, std::string_view page,
     const nlohmann::json& data, std::vector<std::string> scripts)
 {
-    auto part = ctx.pages.render_content(page, data, reader_of(who));
+    auto part = ctx.pages.render_content(page, data, reader_of(viewer));
     part.is_wide = true;
     part.scripts = std::move(scripts);
     return to_response(part, data.value("error", "").empty() ? 200 : 422);
@@ -50,7 +50,7 @@ std::string format_with_tolerance(const option& option)
 
 true_false_labels localized_true_false(const site::pages& pages, std::string_view language)
 {
-    return {pages.text(language, texts::say("True")), pages.text(language, texts::say("False"))};
+    return {pages.text(language, texts::msg("True")), pages.text(language, texts::msg("False"))};
 }
 
 option_order choose_option_order(const question& question, const std::string& name)

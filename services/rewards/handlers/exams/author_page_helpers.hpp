@@ -21,7 +21,7 @@ std::string admin_exam_path(const exam& exam);
 nlohmann::json exam_page_data(const exam& exam, const std::string& error = {});
 
 // A wide page; its status is 422 if `data` has an `error`.
-http::response render_exam_staff_page(const context& ctx, const visitor& who, std::string_view page,
+http::response render_exam_staff_page(const context& ctx, const visitor& viewer, std::string_view page,
     const nlohmann::json& data, std::vector<std::string> scripts = {});
 
 // For question_answers.part.html: the question with its correct answers.

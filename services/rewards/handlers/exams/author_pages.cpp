@@ -19,57 +19,58 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string exam_summary_text(const site::page_translator& tr, const exam& exam)
 {
     if (exam.question_count == 0)
-        return tr.text(say("no questions yet"));
-    return tr.plural(say("{n} question"), say("{n} questions"), exam.question_count) + " · " +
-           tr.plural(say("{n} minute"), say("{n} minutes"), exam.minutes) + " · " +
-           tr.text(say("passing score {percent}%"), {{"percent", std::to_string(exam.pass_percent)}});
+        return tr.text(msg("no questions yet"));
+    return tr.plural(msg("{n} question"), msg("{n} questions"), exam.question_count) + " · " +
+           tr.plural(msg("{n} minute"), msg("{n} minutes"), exam.minutes) + " · " +
+           tr.text(msg("passing score {percent}%"), {{"percent", std::to_string(exam.pass_percent)}});
 }
 
-async::task<http::response> render_exam_list(const context& ctx, const visitor& who, std::string error)
+async::task<http::response> render_exam_list(const context& ctx, const visitor& viewer, std::string error)
 {
-    const site::page_translator tr(ctx.pages, who);
-    const auto own = rights_of(who).editable_courses();
+    const site::page_translator tr(ctx.pages, viewer);
+    const auto editable_courses = rights_of(viewer).editable_courses();
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto courses = site::course_titles(tx, own);
-        const auto active = site::active_course_titles(tx, own);
-        nlohmann::json out{{"error", error}, {"tab", staff_tabs_data(who, "exams")},
+        const auto courses = site::course_titles(tx, editable_courses);
+        const auto active = site::active_course_titles(tx, editable_courses);
+        nlohmann::json out{{"error", error}, {"tab", staff_tabs_data(viewer, "exams")},
             {"no_course", active.empty()}, {"once", base::to_string(base::new_uuid())}};
         for (const auto& c : active)
             out["courses"].push_back({{"id", c.course_id}, {"title", c.title}});
-        for (const auto& e : list_exams(tx, own))
+        for (const auto& e : list_exams(tx, editable_courses))
             out["exams"].push_back({{"path", admin_exam_path(e)}, {"title", e.title},
                 {"facts", site::find_course_title(courses, e.course_id) + " · " + exam_summary_text(tr, e)}});
         out["none"] = !out.contains("exams");
         return out;
     });
-    co_return render_exam_staff_page(ctx, who, "admin_exams", data);
+    co_return render_exam_staff_page(ctx, viewer, "admin_exams", data);
 }
 
-async::task<http::response> admin_exams_page(const context& ctx, http::request&, const visitor& who)
+async::task<http::response> admin_exams_page(const context& ctx, http::request&, const visitor& viewer)
 {
-    return render_exam_list(ctx, who, "");
+    return render_exam_list(ctx, viewer, "");
 }
 
-async::task<http::response> handle_create_exam(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_create_exam(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, form);
+    const auto call = site::form_idempotency_key(viewer, request, form);
     const auto course = form.text("course_id");
     const auto title = form.text("title");
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     std::string path;
     const auto error =
-        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
             exam desired;
             desired.course_id = site::validate_stepik_id(course, "course_id");
             desired.title = site::validate_line(title, "title", max_exam_title_length, 1);
-            require_can_edit(who, desired.course_id);
+            require_can_edit(viewer, desired.course_id);
             const auto make = [&] {
                 return site::json_response(201, admin_exam_path(create_exam(tx, by, desired)));
             };
@@ -77,7 +78,7 @@ async::task<http::response> handle_create_exam(const context& ctx, http::request
                 nlohmann::json::parse(site::run_idempotent(tx, ctx.keys, call, make).body).get<std::string>();
         }));
     if (!error.empty())
-        co_return co_await render_exam_list(ctx, who, error);
+        co_return co_await render_exam_list(ctx, viewer, error);
     co_return http::response::redirect(path);
 }
 
@@ -86,16 +87,16 @@ std::string question_quality_advice(const site::page_translator& tr, const asses
     switch (assessed.verdict) {
     case question_quality::wrong_answer_wins:
         return tr.text(
-            say("Students answer “{answer}” more often than the correct answer. Check the answer key."),
+            msg("Students answer “{answer}” more often than the correct answer. Check the answer key."),
             {{"answer", assessed.top_wrong_answer}});
     case question_quality::top_scorers_fail:
-        return tr.text(say("Top students miss this question more often than others. It may be ambiguous."));
+        return tr.text(msg("Top students miss this question more often than others. It may be ambiguous."));
     case question_quality::too_hard:
         return tr.text(
-            say("Almost no one answers correctly. Check the answer key and whether the course covers this "
+            msg("Almost no one answers correctly. Check the answer key and whether the course covers this "
                 "topic."));
     case question_quality::too_easy:
-        return tr.text(say("Everyone answers correctly, so this question may be too easy."));
+        return tr.text(msg("Everyone answers correctly, so this question may be too easy."));
     case question_quality::ok:
     case question_quality::too_few_answers:
         break;
@@ -107,15 +108,15 @@ nlohmann::json assessed_question_data(const site::page_translator& tr, const ass
 {
     const auto& statistics = assessed.results;
     auto out = question_with_answers_data(assessed.content);
-    out.update({{"advice", question_quality_advice(tr, assessed)}, {"asked", statistics.asked},
+    out.update({{"advice", question_quality_advice(tr, assessed)}, {"asked", statistics.asked_count},
         {"right", statistics.right}, {"has_lesson", assessed.content.lesson_id.has_value()},
-        {"was_asked", statistics.asked > 0},
+        {"was_asked", statistics.asked_count > 0},
         {"too_few", assessed.verdict == question_quality::too_few_answers},
         {"is_harmless", assessed.verdict == question_quality::too_easy}});
-    if (assessed.content.is_multiple_choice() && statistics.asked > 0)
+    if (assessed.content.is_multiple_choice() && statistics.asked_count > 0)
         for (auto& o : out["options"]) {
-            const auto found = statistics.chosen.find(o["text"].get<std::string>());
-            o["chosen"] = std::to_string(found == statistics.chosen.end() ? 0 : found->second);
+            const auto found = statistics.answer_counts.find(o["text"].get<std::string>());
+            o["chosen"] = std::to_string(found == statistics.answer_counts.end() ? 0 : found->second);
         }
     return out;
 }
@@ -125,9 +126,9 @@ void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& t
 {
     const int needed = (exam.attempt_size() * exam.pass_percent + 99) / 100;
     data["rules"] =
-        tr.plural(say("{n} minute"), say("{n} minutes"), exam.minutes) + ", " +
-        tr.plural(say("{n} attempt"), say("{n} attempts"), exam.attempt_count) + ". " +
-        tr.text(say("Questions per attempt: {drawn} of {all}. Correct answers to pass: {needed}."),
+        tr.plural(msg("{n} minute"), msg("{n} minutes"), exam.minutes) + ", " +
+        tr.plural(msg("{n} attempt"), msg("{n} attempts"), exam.attempt_count) + ". " +
+        tr.text(msg("Questions per attempt: {drawn} of {all}. Correct answers to pass: {needed}."),
             {{"drawn", std::to_string(exam.attempt_size())}, {"all", std::to_string(exam.question_count)},
                 {"needed", std::to_string(needed)}});
     data["is_short"] = exam.question_count > 0 && exam.question_count <= exam.questions_per_attempt &&
@@ -139,48 +140,49 @@ void add_exam_rules_summary(nlohmann::json& data, const site::page_translator& t
 }
 
 async::task<http::response> render_admin_exam(
-    const context& ctx, const visitor& who, base::uuid id, std::string error, std::int64_t added = 0)
+    const context& ctx, const visitor& viewer, base::uuid id, std::string error, std::int64_t added = 0)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto exam = load_editable_exam(tx, rights_of(who), id);
+        const auto exam = load_editable_exam(tx, rights_of(viewer), id);
         auto out = exam_page_data(exam, error);
         add_exam_rules_summary(out, tr, exam);
         const auto totals = load_exam_totals(tx, id);
         out.update({{"exam_id", base::to_string(id)}, {"participants", totals.participants},
             {"passed", totals.passed}, {"has_attempts", totals.participants > 0},
-            {"sees_participants", rights_of(who, site::right::students).can_view(exam.course_id)},
+            {"sees_participants", rights_of(viewer, site::right::students).can_view(exam.course_id)},
             {"course_title", site::find_course_title(
                                  site::course_titles(tx, std::vector{exam.course_id}), exam.course_id)}});
-        out["sale"] = sale_status_data(find_best_product_for_item(tx, id), who, exam.course_id, false);
+        out["sale"] = sale_status_data(find_best_product_for_item(tx, id), viewer, exam.course_id, false);
         if (added > 0)
-            out["added"] = tr.plural(say("{n} question added."), say("{n} questions added."), added);
-        for (const auto& one : list_templates(tx))
-            if (one.exam_id == id)
-                out["templates"].push_back({{"id", base::to_string(one.template_id)}, {"title", one.title}});
+            out["added"] = tr.plural(msg("{n} question added."), msg("{n} questions added."), added);
+        for (const auto& definition : list_templates(tx))
+            if (definition.exam_id == id)
+                out["templates"].push_back(
+                    {{"id", base::to_string(definition.template_id)}, {"title", definition.title}});
         for (const auto& q : list_assessed_questions(tx, id))
             out[q.needs_review() ? "bad" : "others"].push_back(assessed_question_data(tr, q));
         for (const std::string list : {"templates", "bad", "others"})
             out["has_" + list] = out.contains(list);
         return out;
     });
-    co_return render_exam_staff_page(ctx, who, "admin_exam", data);
+    co_return render_exam_staff_page(ctx, viewer, "admin_exam", data);
 }
 
-async::task<http::response> admin_exam_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> admin_exam_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    return render_admin_exam(ctx, who, site::path_uuid(request, "id"), "",
+    return render_admin_exam(ctx, viewer, site::path_uuid(request, "id"), "",
         site::query_reader(request).number("added").value_or(0));
 }
 
 async::task<http::response> handle_save_exam_settings(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto exam = lock_editable_exam(tx, rights_of(who), id);
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto exam = lock_editable_exam(tx, rights_of(viewer), id);
             auto form = site::submitted_form(request);
             auto desired = exam;
             desired.title = site::validate_line(form.text("title"), "title", max_exam_title_length, 1);
@@ -188,23 +190,25 @@ async::task<http::response> handle_save_exam_settings(
                 desired.*s.member = static_cast<int>(
                     site::validate_number(form.text(s.name), s.name, s.min_value, s.max_value));
             form.reject_unread_fields();
-            update_exam_settings(tx, by, who, exam, desired);
+            update_exam_settings(tx, by, viewer, exam, desired);
         }));
     if (!error.empty())
-        co_return co_await render_admin_exam(ctx, who, id, error);
+        co_return co_await render_admin_exam(ctx, viewer, id, error);
     co_return http::response::redirect(request.path);
 }
 
-async::task<http::response> handle_delete_exam(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_delete_exam(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
-    const auto error = co_await catch_form_error_text(ctx.pages, who,
-        ctx.db.transact(
-            [&](db::transaction& tx) { delete_exam(tx, by, lock_editable_exam(tx, rights_of(who), id)); }));
+    const auto by = viewer.as_actor(request);
+    const auto error =
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            delete_exam(tx, by, lock_editable_exam(tx, rights_of(viewer), id));
+        }));
     if (!error.empty())
-        co_return co_await render_admin_exam(ctx, who, id, error);
+        co_return co_await render_admin_exam(ctx, viewer, id, error);
     co_return http::response::redirect("/admin/rewards/exams");
 }
 

@@ -22,7 +22,7 @@ base::uuid parse_question_id(const http::request& request)
 // The form has a row for each option and some empty ones, or one field with an accepted answer in each line.
 nlohmann::json question_editor_data(const question& question)
 {
-    constexpr std::size_t fewest_rows = 6;
+    constexpr std::size_t min_rows = 6;
     nlohmann::json out{{"text", question.text}, {"kind", base::api_name_of(question.kind)},
         {"has_choice", question.is_multiple_choice()},
         {"is_" + std::string(base::name_of(question.kind)), true}, {"is_new", question.question_id.is_nil()},
@@ -33,7 +33,7 @@ nlohmann::json question_editor_data(const question& question)
     for (const auto& o : question.options)
         accepted += format_with_tolerance(o) + "\n";
     out["accepted"] = accepted;
-    for (std::size_t n = 0; n < std::clamp(question.options.size() + 2, fewest_rows, max_options); ++n) {
+    for (std::size_t n = 0; n < std::clamp(question.options.size() + 2, min_rows, max_options); ++n) {
         const auto o = n < question.options.size() ? question.options[n] : option();
         out["rows"].push_back({{"n", n + 1}, {"option", o.text}, {"is_correct", o.is_correct},
             {"height", 1 + std::ranges::count(o.text, '\n') + std::ssize(o.text) / 60}});
@@ -69,7 +69,7 @@ question parse_question_form(site::form& form)
 }
 
 async::task<http::response> render_question_form(
-    const context& ctx, http::request& request, const visitor& who, std::string error)
+    const context& ctx, http::request& request, const visitor& viewer, std::string error)
 {
     const auto exam_id = site::path_uuid(request, "id");
     const auto id = parse_question_id(request);
@@ -78,7 +78,7 @@ async::task<http::response> render_question_form(
     blank.kind = query.choice<question_kind>("kind").value_or(question_kind::one);
     const bool is_next = query.text("saved").has_value();
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto exam = load_editable_exam(tx, rights_of(who), exam_id);
+        const auto exam = load_editable_exam(tx, rights_of(viewer), exam_id);
         const auto q = id.is_nil() ? blank : find_question(tx, exam, id);
         auto out = question_editor_data(q);
         out["lesson_options"] = lesson_options_data(tx, exam, q.lesson_id);
@@ -88,30 +88,30 @@ async::task<http::response> render_question_form(
         out["is_next"] = is_next;
         return out;
     });
-    co_return render_exam_staff_page(ctx, who, "admin_question", data);
+    co_return render_exam_staff_page(ctx, viewer, "admin_question", data);
 }
 
 async::task<http::response> question_editor_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    return render_question_form(ctx, request, who, "");
+    return render_question_form(ctx, request, viewer, "");
 }
 
 async::task<http::response> handle_save_question(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto exam_id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request, site::form::signed_in_limits);
-    const auto call = site::form_idempotency_key(who, request, form);
+    const auto call = site::form_idempotency_key(viewer, request, form);
     auto submitted = parse_question_form(form);
     submitted.question_id = parse_question_id(request);
     const bool wants_another = form.text_if_sent("another").has_value();
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     std::string path;
     const auto error =
-        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto exam = lock_editable_exam(tx, rights_of(who), exam_id);
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto exam = lock_editable_exam(tx, rights_of(viewer), exam_id);
             path = admin_exam_path(exam);
             site::run_idempotent(tx, ctx.keys, call, [&] {
                 save_question(tx, by, exam, submitted);
@@ -119,7 +119,7 @@ async::task<http::response> handle_save_question(
             });
         }));
     if (!error.empty())
-        co_return co_await render_question_form(ctx, request, who, error);
+        co_return co_await render_question_form(ctx, request, viewer, error);
     co_return http::response::redirect(
         path + (wants_another ? "/new-question?saved=1&kind=" +
                                     std::string(base::api_name_of(
@@ -129,21 +129,21 @@ async::task<http::response> handle_save_question(
 }
 
 async::task<http::response> handle_delete_question(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto exam_id = site::path_uuid(request, "id");
     const auto id = parse_question_id(request);
     site::submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     std::string path;
     const auto error =
-        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto e = lock_editable_exam(tx, rights_of(who), exam_id);
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto e = lock_editable_exam(tx, rights_of(viewer), exam_id);
             path = admin_exam_path(e);
             delete_question(tx, by, e, id);
         }));
     if (!error.empty())
-        co_return co_await render_question_form(ctx, request, who, error);
+        co_return co_await render_question_form(ctx, request, viewer, error);
     co_return http::response::redirect(path);
 }
 

@@ -24,31 +24,31 @@ std::string list_query(const std::optional<base::uuid>& student, int skip)
 }
 
 async::task<http::response> render_exam_results(
-    const context& ctx, http::request& request, const visitor& who, std::string error)
+    const context& ctx, http::request& request, const visitor& viewer, std::string error)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader query(request);
     const auto student = query.text("student", site::validate_uuid);
     const int skip = query.offset();
-    const bool has_given = query.text("given").has_value();
-    const site::page_translator tr(ctx.pages, who);
-    const auto rights = rights_of(who);
+    const bool has_granted = query.text("granted").has_value();
+    const site::page_translator tr(ctx.pages, viewer);
+    const auto rights = rights_of(viewer);
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto exam = load_viewable_exam(tx, rights, id);
         auto participants = list_exam_results(tx, id, {.user_id = student}, skip, results_per_page + 1);
         auto out = exam_page_data(exam, error);
         out.update({{"is_narrowed", student.has_value()}, {"none", participants.empty()},
-            {"has_given", has_given}, {"list_query", list_query(student, skip)},
+            {"has_granted", has_granted}, {"list_query", list_query(student, skip)},
             {"next", site::drop_extra_row(participants, results_per_page)
                          ? list_query(student, skip + results_per_page)
                          : ""},
-            {"edits", rights_of(who, site::right::course).can_edit(exam.course_id)}});
-        out["audience_actions"] = site::audience_actions(tx, who, "exam_takers:" + base::to_string(id));
+            {"edits", rights_of(viewer, site::right::course).can_edit(exam.course_id)}});
+        out["audience_actions"] = site::audience_actions(tx, viewer, "exam_takers:" + base::to_string(id));
         for (const auto& participant : participants) {
             auto line = site::json_of(participant);
             line.update({{"who", !participant.name.empty()
                                      ? participant.name
-                                     : participant.email.value_or(tr.text(texts::say("Student")))},
+                                     : participant.email.value_or(tr.text(texts::msg("Student")))},
                 {"email", participant.name.empty() ? "" : participant.email.value_or("")},
                 {"day", tr.format_time(participant.last_started_at)},
                 {"best", participant.best_percent ? std::to_string(*participant.best_percent) : ""},
@@ -59,36 +59,38 @@ async::task<http::response> render_exam_results(
         }
         return out;
     });
-    co_return render_exam_staff_page(ctx, who, "admin_exam_results", data);
+    co_return render_exam_staff_page(ctx, viewer, "admin_exam_results", data);
 }
 
-async::task<http::response> exam_results_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> exam_results_page(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    return render_exam_results(ctx, request, who, "");
+    return render_exam_results(ctx, request, viewer, "");
 }
 
 async::task<http::response> handle_grant_attempt(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     const auto user_id = site::path_uuid(request, "user");
     auto f = site::submitted_form(request);
-    const auto call = site::form_idempotency_key(who, request, f);
+    const auto call = site::form_idempotency_key(viewer, request, f);
     f.reject_unread_fields();
     site::query_reader query(request);
-    const auto back_url =
-        "/participants" + list_query(query.text("student", site::validate_uuid), query.offset()) + "&given=1";
-    const auto by = who.as_actor(request);
+    const auto back_url = "/participants" +
+                          list_query(query.text("student", site::validate_uuid), query.offset()) +
+                          "&granted=1";
+    const auto by = viewer.as_actor(request);
     std::string path;
     const auto error =
-        co_await catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto exam = load_editable_exam(tx, rights_of(who), id);
+        co_await catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto exam = load_editable_exam(tx, rights_of(viewer), id);
             path = admin_exam_path(exam);
             site::run_idempotent(tx, ctx.keys, call,
-                [&] { return site::json_response(200, grant_extra_attempt(tx, by, who, exam, user_id)); });
+                [&] { return site::json_response(200, grant_extra_attempt(tx, by, viewer, exam, user_id)); });
         }));
     if (!error.empty())
-        co_return co_await render_exam_results(ctx, request, who, error);
+        co_return co_await render_exam_results(ctx, request, viewer, error);
     co_return http::response::redirect(path + back_url);
 }
 

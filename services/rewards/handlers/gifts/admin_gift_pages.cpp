@@ -20,7 +20,7 @@
 namespace coursegate::rewards::gifts {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int recent_purchases_limit = 10;
 constexpr int history_page_size = 100;
@@ -28,7 +28,7 @@ constexpr int history_page_size = 100;
 struct gifts_request
 {
     std::optional<std::string> bot_name{}, gift_id{};
-    std::optional<std::int64_t> given{}; // gifts that the last form has asked for
+    std::optional<std::int64_t> requested_count{}; // gifts that the last form has asked for
     std::string error{};
     std::optional<std::string> entered_text{};
 };
@@ -37,7 +37,7 @@ struct gifts_view
 {
     bool has_any_bot = false;
     std::vector<bot> bots;
-    std::optional<bot> chosen;
+    std::optional<bot> selected_bot;
     planner_input planning;
     std::map<std::string, sticker_names> stickers;
     std::vector<purchase> latest;
@@ -46,16 +46,16 @@ struct gifts_view
 };
 
 gifts_view load_gifts_view(
-    db::transaction& tx, const context& ctx, const visitor& who, const gifts_request& asked)
+    db::transaction& tx, const context& ctx, const visitor& viewer, const gifts_request& request)
 {
-    const auto rights = site::rights_of(who);
+    const auto rights = site::rights_of(viewer);
     gifts_view out;
     out.bots = list_own_bots(tx, rights);
-    if (out.bots.empty() && !asked.bot_name) {
+    if (out.bots.empty() && !request.bot_name) {
         out.has_any_bot = !list_bots(tx).empty();
         return out;
     }
-    const auto& app = out.chosen.emplace(load_own_bot(tx, rights, asked.bot_name));
+    const auto& app = out.selected_bot.emplace(load_own_bot(tx, rights, request.bot_name));
     out.planning = load_planner_input(tx, app, ctx.gift_stars_a_day);
     out.stickers = stickers_by_gift(tx);
     out.latest = list_purchases(tx, rights, app, std::nullopt, recent_purchases_limit);
@@ -64,8 +64,8 @@ gifts_view load_gifts_view(
         people.push_back(p.user_id.value_or(base::uuid()));
     for (const auto& o : out.planning.occasions)
         people.push_back(o.user_id.value_or(base::uuid()));
-    out.links = {tx, who, people};
-    out.is_watching = std::ranges::count(list_catalog_watchers(tx, app), who.user_id) > 0;
+    out.links = {tx, viewer, people};
+    out.is_watching = std::ranges::count(list_catalog_watchers(tx, app), viewer.user_id) > 0;
     return out;
 }
 
@@ -73,18 +73,18 @@ std::string_view purchase_status_label(const purchase& purchase)
 {
     switch (purchase.state) {
     case purchase_state::requested:
-        return say("Sending gift");
+        return msg("Sending gift");
     case purchase_state::unknown:
-        return say("Verifying payment");
+        return msg("Verifying payment");
     case purchase_state::done:
-        return say("Gift sent");
+        return msg("Gift sent");
     case purchase_state::skipped:
-        return say("Gift skipped");
+        return msg("Gift skipped");
     case purchase_state::refused:
     case purchase_state::not_completed:
         break;
     }
-    return say("Gift not sent");
+    return msg("Gift not sent");
 }
 
 nlohmann::json purchase_rows(
@@ -105,7 +105,7 @@ nlohmann::json purchase_rows(
                 {"sentence", purchase.reason ? translate(tr, describe_skip_reason({*purchase.reason})) : ""},
                 {"detail", purchase.reason == "refused_by_telegram" ? purchase.detail : ""}});
         links.add_to(out.back(), purchase.channel ? std::nullopt : purchase.user_id,
-            receiver.empty() ? tr.text(say("someone")) : receiver);
+            receiver.empty() ? tr.text(msg("someone")) : receiver);
     }
     return out;
 }
@@ -136,13 +136,13 @@ nlohmann::json approval_form_data(const site::page_translator& tr, const planner
         return out;
     const auto in_all = tr.number(stars);
     out["heading"] = rule.occasion == on_new_gift
-                         ? tr.plural(say("{n} new gift"), say("{n} new gifts"), selected_count)
-                         : tr.plural(say("{n} student completed a course"),
-                               say("{n} students completed a course"), selected_count);
+                         ? tr.plural(msg("{n} new gift"), msg("{n} new gifts"), selected_count)
+                         : tr.plural(msg("{n} student completed a course"),
+                               msg("{n} students completed a course"), selected_count);
     out["send_label"] =
-        labels.size() > 1 || rule.channel ? tr.text(say("Send for {stars} ⭐"), {{"stars", in_all}})
-        : selected_count == 1             ? tr.text(say("Send {gift}"), {{"gift", *labels.begin()}})
-                                          : tr.text(say("Send {gift} to each"), {{"gift", *labels.begin()}});
+        labels.size() > 1 || rule.channel ? tr.text(msg("Send for {stars} ⭐"), {{"stars", in_all}})
+        : selected_count == 1             ? tr.text(msg("Send {gift}"), {{"gift", *labels.begin()}})
+                                          : tr.text(msg("Send {gift} to each"), {{"gift", *labels.begin()}});
     out["in_all"] = in_all;
     out["is_long"] = selected_count > 5;
     out["is_mixed"] = labels.size() > 1;
@@ -151,20 +151,20 @@ nlohmann::json approval_form_data(const site::page_translator& tr, const planner
     return out;
 }
 
-nlohmann::json catalog_rows(const site::page_translator& tr, const gifts_view& view, const rule& hand)
+nlohmann::json catalog_rows(const site::page_translator& tr, const gifts_view& view, const rule& manual_rule)
 {
     auto out = nlohmann::json::array();
     for (const auto& gift : view.planning.snapshot.catalog) {
         const auto names =
             view.stickers.contains(gift.gift_id) ? view.stickers.at(gift.gift_id) : sticker_names{};
-        out.push_back(
-            {{"emoji", gift.emoji}, {"price", tr.number(gift.stars)}, {"thumbnail", names.thumbnail},
-                {"animation", names.animation}, {"is_chosen", hand.gift_id == gift.gift_id},
-                {"choose", admin_page_path(*view.chosen) + "&gift=" + base::percent_encode(gift.gift_id)},
-                {"left", gift.total ? tr.text(say("{left} of {total} left"),
-                                          {{"left", tr.number(gift.remaining.value_or(0))},
-                                              {"total", tr.number(*gift.total)}})
-                                    : ""}});
+        out.push_back({{"emoji", gift.emoji}, {"price", tr.number(gift.stars)},
+            {"thumbnail", names.thumbnail}, {"animation", names.animation},
+            {"is_chosen", manual_rule.gift_id == gift.gift_id},
+            {"choose", admin_page_path(*view.selected_bot) + "&gift=" + base::percent_encode(gift.gift_id)},
+            {"left", gift.total ? tr.text(msg("{left} of {total} left"),
+                                      {{"left", tr.number(gift.remaining.value_or(0))},
+                                          {"total", tr.number(*gift.total)}})
+                                : ""}});
     }
     return out;
 }
@@ -173,8 +173,8 @@ void add_gift_plan_data(
     nlohmann::json& data, const site::page_translator& tr, const gifts_view& view, const dry_run& run)
 {
     const auto& planning = view.planning;
-    data["bot"] = view.chosen->name;
-    data["username"] = view.chosen->username;
+    data["bot"] = view.selected_bot->name;
+    data["username"] = view.selected_bot->username;
     data["balance"] = format_star_balance(tr, planning.snapshot);
     data["spent"] = tr.number(planning.spent.stars_spent_by_bot(planning.snapshot.now - one_day));
     data["limit"] = tr.number(planning.snapshot.max_stars_per_day);
@@ -204,32 +204,33 @@ void add_gift_plan_data(
     data["has_rules"] = !planning.rules.empty();
 }
 
-page_response render_gifts_page(const context& ctx, const visitor& who, gifts_request asked)
+page_response render_gifts_page(const context& ctx, const visitor& viewer, gifts_request request)
 {
-    const auto view =
-        co_await ctx.db.snapshot([&](db::transaction& tx) { return load_gifts_view(tx, ctx, who, asked); });
-    const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"fault", asked.error}, {"has_any_bot", view.has_any_bot},
+    const auto view = co_await ctx.db.snapshot(
+        [&](db::transaction& tx) { return load_gifts_view(tx, ctx, viewer, request); });
+    const site::page_translator tr(ctx.pages, viewer);
+    nlohmann::json data{{"fault", request.error}, {"has_any_bot", view.has_any_bot},
         {"has_bots", view.bots.size() > 1},
         {"typed_text",
-            asked.entered_text.value_or(tr.text(say("Congratulations on completing the course!")))}};
-    if (asked.given)
-        data["given"] = tr.plural(say("Sending {n} gift."), say("Sending {n} gifts."), *asked.given);
-    if (view.chosen) {
+            request.entered_text.value_or(tr.text(msg("Congratulations on completing the course!")))}};
+    if (request.requested_count)
+        data["given"] =
+            tr.plural(msg("Sending {n} gift."), msg("Sending {n} gifts."), *request.requested_count);
+    if (view.selected_bot) {
         for (const auto& b : view.bots)
             data["bots"].push_back({{"bot_path", admin_page_path(b)}, {"username", b.username},
-                {"is_chosen", b.name == view.chosen->name}});
-        add_gift_plan_data(data, tr, view, dry_run(view.planning, asked.gift_id));
+                {"is_chosen", b.name == view.selected_bot->name}});
+        add_gift_plan_data(data, tr, view, dry_run(view.planning, request.gift_id));
     }
-    co_return render_admin_page(ctx, who, "gifts", std::move(data));
+    co_return render_admin_page(ctx, viewer, "gifts", std::move(data));
 }
 
-page_response gifts_page(const context& ctx, http::request& request, const visitor& who)
+page_response gifts_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
-    gifts_request asked{query.text("bot"), query.text("gift"), query.number("given")};
+    gifts_request page_request{query.text("bot"), query.text("gift"), query.number("requested")};
     query.reject_unread_fields();
-    return render_gifts_page(ctx, who, std::move(asked));
+    return render_gifts_page(ctx, viewer, std::move(page_request));
 }
 
 // `checkbox` is "<occasion>_<gift>_<price>".
@@ -242,80 +243,79 @@ gift_selection parse_gift_selection(const std::string& checkbox)
         site::validate_number(checkbox.substr(last + 1), "gifts", 1, std::numeric_limits<int>::max())};
 }
 
-page_response handle_send_gifts(const context& ctx, http::request& request, const visitor& who)
+page_response handle_send_gifts(const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request, site::form::signed_in_limits);
-    gifts_request again{form.text("bot")};
+    gifts_request page_request{form.text("bot")};
     approval approved;
     if (const auto id = form.text_if_sent("rule_id"))
         approved.rule_id = site::validate_uuid(*id, "rule_id");
-    again.entered_text = form.text_if_sent("text");
-    approved.text = again.entered_text.value_or("");
+    page_request.entered_text = form.text_if_sent("text");
+    approved.text = page_request.entered_text.value_or("");
     for (const auto& checkbox : form.checked_boxes("for-"))
         approved.selections.push_back(parse_gift_selection(checkbox));
     const bool skips = form.text_or("intent", "give") == "skip";
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     std::string next;
-    again.error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto app = load_own_bot(tx, site::rights_of(who), again.bot_name);
+    page_request.error =
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto app = load_own_bot(tx, site::rights_of(viewer), page_request.bot_name);
             next = admin_page_path(app);
             if (skips)
                 skip_gifts(tx, by, app, approved);
-            else if (const auto asked = send_gifts(tx, by, app, ctx.gift_stars_a_day, approved);
-                !asked.empty())
-                next += "&given=" + std::to_string(asked.size());
+            else if (const auto purchases = send_gifts(tx, by, app, ctx.gift_stars_a_day, approved);
+                !purchases.empty())
+                next += "&requested=" + std::to_string(purchases.size());
         }));
-    if (again.error.empty())
+    if (page_request.error.empty())
         co_return http::response::redirect(next);
     if (!approved.rule_id && !approved.selections.empty())
-        again.gift_id = approved.selections[0].gift_id;
-    co_return co_await render_gifts_page(ctx, who, again);
+        page_request.gift_id = approved.selections[0].gift_id;
+    co_return co_await render_gifts_page(ctx, viewer, page_request);
 }
 
-page_response handle_watch_new_gifts(const context& ctx, http::request& request, const visitor& who)
+page_response handle_watch_new_gifts(const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
     const auto name = form.text("bot");
     const bool is_enabled = form.text("is_enabled") == "on";
     form.reject_unread_fields();
     const auto next = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto b = load_own_bot(tx, site::rights_of(who), name);
-        set_catalog_watcher(tx, b, who.user_id, is_enabled);
+        const auto b = load_own_bot(tx, site::rights_of(viewer), name);
+        set_catalog_watcher(tx, b, viewer.user_id, is_enabled);
         return admin_page_path(b) + "#catalogue";
     });
     co_return http::response::redirect(next);
 }
 
-page_response gift_history_page(const context& ctx, http::request& request, const visitor& who)
+page_response gift_history_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto name = query.text("bot");
     const auto before = query.cursor();
     query.reject_unread_fields();
     std::vector<purchase> purchases;
-    std::vector<catalog_change> sightings;
+    std::vector<catalog_change> changes;
     site::contact_links links;
     const auto app = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        auto out = load_own_bot(tx, site::rights_of(who), name);
-        purchases = list_purchases(tx, site::rights_of(who), out, before, history_page_size + 1);
-        links = {tx, who, purchases, &purchase::user_id};
-        sightings = list_catalog_changes(tx, out, std::nullopt, history_page_size);
+        auto out = load_own_bot(tx, site::rights_of(viewer), name);
+        purchases = list_purchases(tx, site::rights_of(viewer), out, before, history_page_size + 1);
+        links = {tx, viewer, purchases, &purchase::user_id};
+        changes = list_catalog_changes(tx, out, std::nullopt, history_page_size);
         return out;
     });
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json data{{"bot_path", admin_page_path(app)}, {"has_purchases", !purchases.empty()}};
     if (site::drop_extra_row(purchases, history_page_size))
         data["earlier"] = "/admin/gifts/history?bot=" + base::percent_encode(app.name) +
                           "&cursor=" + site::cursor_after(purchases.back().purchase_id);
     data["purchases"] = purchase_rows(tr, purchases, links);
-    for (const auto& sighting : sightings)
-        data["catalog_changes"].push_back(
-            {{"when", tr.format_time(sighting.seen_at)}, {"label", format_gift_label(tr, sighting)},
-                {"is_new", sighting.is_new}, {"is_listed", sighting.is_listed},
-                {"left", sighting.remaining ? tr.number(*sighting.remaining) : ""}});
-    co_return render_admin_page(ctx, who, "gift_history", std::move(data));
+    for (const auto& change : changes)
+        data["catalog_changes"].push_back({{"when", tr.format_time(change.seen_at)},
+            {"label", format_gift_label(tr, change)}, {"is_new", change.is_new},
+            {"is_listed", change.is_listed}, {"left", change.remaining ? tr.number(*change.remaining) : ""}});
+    co_return render_admin_page(ctx, viewer, "gift_history", std::move(data));
 }
 
 page_response serve_sticker(const context& ctx, http::request& request, const visitor&)

@@ -24,28 +24,29 @@ using bot_operation = std::function<nlohmann::json(db::transaction&, const bot&)
 
 // Responds with the result of `work` for the named bot.
 api_response run_bot_query(
-    const context& ctx, const visitor& who, std::optional<std::string> name, bot_operation work)
+    const context& ctx, const visitor& viewer, std::optional<std::string> name, bot_operation work)
 {
     const auto found = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return work(tx, load_own_bot(tx, site::rights_of(who), name)); });
+        [&](db::transaction& tx) { return work(tx, load_own_bot(tx, site::rights_of(viewer), name)); });
     co_return http::response::json(200, found);
 }
 
-api_response run_bot_mutation(const context& ctx, http::request& request, const visitor& who,
+api_response run_bot_mutation(const context& ctx, http::request& request, const visitor& viewer,
     std::optional<std::string> name, bot_operation work)
 {
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        return site::json_response(200, work(tx, load_own_bot(tx, site::rights_of(who), name)));
+        return site::json_response(200, work(tx, load_own_bot(tx, site::rights_of(viewer), name)));
     });
 }
 
-nlohmann::json skip_reason_json(const std::optional<reason>& why)
+nlohmann::json skip_reason_json(const std::optional<reason>& reason)
 {
-    if (!why)
+    if (!reason)
         return nullptr;
-    return {{"code", why->code}, {"needed", site::json_of(why->needed)},
-        {"allowed", site::json_of(why->allowed)}, {"message", texts::in_english(describe_skip_reason(*why))}};
+    return {{"code", reason->code}, {"needed", site::json_of(reason->needed)},
+        {"allowed", site::json_of(reason->allowed)},
+        {"message", texts::in_english(describe_skip_reason(*reason))}};
 }
 
 nlohmann::json rule_json(const rule& rule)
@@ -83,12 +84,12 @@ rule parse_rule_body(site::body_reader& body)
     return parsed;
 }
 
-api_response list_bots_route(const context& ctx, http::request& request, const visitor& who)
+api_response list_bots_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"bots", nlohmann::json::array()}};
-        for (const auto& app : list_own_bots(tx, site::rights_of(who))) {
+        for (const auto& app : list_own_bots(tx, site::rights_of(viewer))) {
             const auto planning = load_planner_input(tx, app, ctx.gift_stars_a_day);
             auto rules = nlohmann::json::array();
             for (const auto& r : planning.rules)
@@ -99,7 +100,7 @@ api_response list_bots_route(const context& ctx, http::request& request, const v
                 {"spent_in_24_hours", planning.spent.stars_spent_by_bot(planning.snapshot.now - one_day)},
                 {"max_stars_per_day", planning.snapshot.max_stars_per_day},
                 {"notifies_of_new_gifts",
-                    std::ranges::count(list_catalog_watchers(tx, app), who.user_id) > 0},
+                    std::ranges::count(list_catalog_watchers(tx, app), viewer.user_id) > 0},
                 {"catalogue", site::json_of(planning.snapshot.catalog)}, {"rules", rules}});
         }
         return out;
@@ -107,146 +108,148 @@ api_response list_bots_route(const context& ctx, http::request& request, const v
     co_return http::response::json(200, found);
 }
 
-api_response preview_gift_plan_route(const context& ctx, http::request& request, const visitor& who)
+api_response preview_gift_plan_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto name = query.text("bot"), gift_id = query.text("gift_id");
     query.reject_unread_fields();
-    return run_bot_query(ctx, who, name, [&ctx, gift_id](db::transaction& tx, const bot& app) {
+    return run_bot_query(ctx, viewer, name, [&ctx, gift_id](db::transaction& tx, const bot& app) {
         const auto planning = load_planner_input(tx, app, ctx.gift_stars_a_day);
         const dry_run run(planning, gift_id);
         nlohmann::json out{{"decisions", nlohmann::json::array()}};
-        for (const auto& one : run.decisions) {
-            const auto& occasion = planning.occasions[one.occasion];
-            out["decisions"].push_back(
-                {{"rule_id", site::json_or_null(run.rules[one.rule].rule_id)}, {"occasion", occasion.kind()},
-                    {"occasion_id", occasion.id}, {"user_id", site::json_of(occasion.user_id)},
-                    {"name", occasion.name}, {"gift", site::json_of(one.chosen_gift)},
-                    {"skip_reason", skip_reason_json(one.skip_reason)}});
+        for (const auto& decision : run.decisions) {
+            const auto& occasion = planning.occasions[decision.occasion];
+            out["decisions"].push_back({{"rule_id", site::json_or_null(run.rules[decision.rule].rule_id)},
+                {"occasion", occasion.kind()}, {"occasion_id", occasion.id},
+                {"user_id", site::json_of(occasion.user_id)}, {"name", occasion.name},
+                {"gift", site::json_of(decision.chosen_gift)},
+                {"skip_reason", skip_reason_json(decision.skip_reason)}});
         }
         return out;
     });
 }
 
-api_response list_purchases_route(const context& ctx, http::request& request, const visitor& who)
+api_response list_purchases_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto name = query.text("bot");
     const auto before = query.cursor();
     const int limit = query.limit(100, 500);
     query.reject_unread_fields();
-    return run_bot_query(ctx, who, name, [&who, before, limit](db::transaction& tx, const bot& app) {
+    return run_bot_query(ctx, viewer, name, [&viewer, before, limit](db::transaction& tx, const bot& app) {
         return site::list_response("purchases",
-            list_purchases(tx, site::rights_of(who), app, before, limit + 1), limit, purchase_json,
+            list_purchases(tx, site::rights_of(viewer), app, before, limit + 1), limit, purchase_json,
             [](const purchase& purchase) { return site::cursor_after(purchase.purchase_id); });
     });
 }
 
-api_response catalog_changes_route(const context& ctx, http::request& request, const visitor& who)
+api_response catalog_changes_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const auto name = query.text("bot");
     const auto before = query.number("cursor");
     const int limit = query.limit(100, 500);
     query.reject_unread_fields();
-    return run_bot_query(ctx, who, name, [before, limit](db::transaction& tx, const bot& app) {
+    return run_bot_query(ctx, viewer, name, [before, limit](db::transaction& tx, const bot& app) {
         return site::list_response("catalog_changes", list_catalog_changes(tx, app, before, limit + 1), limit,
             &catalog_change::change_id);
     });
 }
 
-api_response send_gifts_route(const context& ctx, http::request& request, const visitor& who)
+api_response send_gifts_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
     approval approved{
         body.optional_text("rule_id", site::validate_uuid), body.optional_text("text").value_or("")};
-    for (auto& one : body.objects("gifts", max_selections)) {
-        approved.selections.push_back({one.text("occasion_id"), one.text("gift_id"), one.integer("stars")});
-        one.reject_unread_fields();
+    for (auto& item : body.objects("gifts", max_selections)) {
+        approved.selections.push_back(
+            {item.text("occasion_id"), item.text("gift_id"), item.integer("stars")});
+        item.reject_unread_fields();
     }
     body.reject_unread_fields();
-    return run_bot_mutation(ctx, request, who, name,
-        [&ctx, approved, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
+    return run_bot_mutation(ctx, request, viewer, name,
+        [&ctx, approved, by = viewer.as_actor(request)](db::transaction& tx, const bot& app) {
             return nlohmann::json{
                 {"purchase_ids", site::json_of(send_gifts(tx, by, app, ctx.gift_stars_a_day, approved))}};
         });
 }
 
-api_response skip_gifts_route(const context& ctx, http::request& request, const visitor& who)
+api_response skip_gifts_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
     approval approved{body.optional_text("rule_id", site::validate_uuid)};
-    for (auto& one : body.objects("gifts", max_selections)) {
-        approved.selections.push_back({one.text("occasion_id"), ""});
-        one.reject_unread_fields();
+    for (auto& item : body.objects("gifts", max_selections)) {
+        approved.selections.push_back({item.text("occasion_id"), ""});
+        item.reject_unread_fields();
     }
     body.reject_unread_fields();
-    return run_bot_mutation(
-        ctx, request, who, name, [approved, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
+    return run_bot_mutation(ctx, request, viewer, name,
+        [approved, by = viewer.as_actor(request)](db::transaction& tx, const bot& app) {
             return nlohmann::json{{"skipped", skip_gifts(tx, by, app, approved)}};
         });
 }
 
-api_response save_rule_route(const context& ctx, http::request& request, const visitor& who)
+api_response save_rule_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
     auto rule = parse_rule_body(body);
     body.reject_unread_fields();
     rule.rule_id = site::path_uuid(request, "id");
-    if (!who.user_id.is_nil())
-        rule.author_id = who.user_id;
-    return run_bot_mutation(
-        ctx, request, who, name, [rule, by = who.as_actor(request)](db::transaction& tx, const bot& app) {
+    if (!viewer.user_id.is_nil())
+        rule.author_id = viewer.user_id;
+    return run_bot_mutation(ctx, request, viewer, name,
+        [rule, by = viewer.as_actor(request)](db::transaction& tx, const bot& app) {
             return rule_json(save_rule(tx, by, app, validate_rule(rule, app)));
         });
 }
 
-api_response delete_rule_route(const context& ctx, http::request& request, const visitor& who)
+api_response delete_rule_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto [b, r] = load_own_rule(tx, site::rights_of(who), id);
+        const auto [b, r] = load_own_rule(tx, site::rights_of(viewer), id);
         delete_rule(tx, by, b, r);
         return site::stored_response{204, ""};
     });
 }
 
-api_response backtest_rule_route(const context& ctx, http::request& request, const visitor& who)
+api_response backtest_rule_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
     const auto rule = parse_rule_body(body);
     body.reject_unread_fields();
-    return run_bot_mutation(ctx, request, who, name, [&ctx, rule](db::transaction& tx, const bot& app) {
+    return run_bot_mutation(ctx, request, viewer, name, [&ctx, rule](db::transaction& tx, const bot& app) {
         const auto planning = load_planner_input(tx, app, ctx.gift_stars_a_day);
-        const auto past = backtest_rule(tx, app, planning, validate_rule(rule, app));
-        nlohmann::json out{{"occasions", past.occasions}, {"gifts", past.gifts}, {"stars", past.stars},
+        const auto result = backtest_rule(tx, app, planning, validate_rule(rule, app));
+        nlohmann::json out{{"occasions", result.occasions}, {"gifts", result.gifts}, {"stars", result.stars},
             {"balance", site::json_of(planning.snapshot.balance)},
             {"not_sent_gifts", nlohmann::json::array()}};
-        for (const auto& [why, occasions] : past.not_sent_gifts)
+        for (const auto& [reason, occasions] : result.not_sent_gifts)
             out["not_sent_gifts"].push_back(
-                {{"occasions", occasions}, {"skip_reason", skip_reason_json(why)}});
+                {{"occasions", occasions}, {"skip_reason", skip_reason_json(reason)}});
         return out;
     });
 }
 
-api_response watch_new_gifts_route(const context& ctx, http::request& request, const visitor& who)
+api_response watch_new_gifts_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const auto name = body.optional_text("bot");
     const bool is_enabled = body.flag("is_enabled");
     body.reject_unread_fields();
-    return run_bot_mutation(ctx, request, who, name, [&who, is_enabled](db::transaction& tx, const bot& app) {
-        if (who.user_id.is_nil())
-            throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
-                "Only a personal API key can subscribe to notifications.");
-        set_catalog_watcher(tx, app, who.user_id, is_enabled);
-        return nlohmann::json{{"is_enabled", is_enabled}};
-    });
+    return run_bot_mutation(
+        ctx, request, viewer, name, [&viewer, is_enabled](db::transaction& tx, const bot& app) {
+            if (viewer.user_id.is_nil())
+                throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
+                    "Only a personal API key can subscribe to notifications.");
+            set_catalog_watcher(tx, app, viewer.user_id, is_enabled);
+            return nlohmann::json{{"is_enabled", is_enabled}};
+        });
 }
 
 } // namespace

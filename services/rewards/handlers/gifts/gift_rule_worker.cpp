@@ -49,8 +49,8 @@ std::unique_ptr<async::loop> make_gift_worker(runtime::slice_daemon& daemon, std
     daemon.subscriptions().on<events::gift_list_changed>("rewards.gifts", "gifts_on_list", wakes);
     daemon.run_periodically(
         one_day, "purge-catalog-changes", [&db] { return db.transact(purge_old_catalog_changes); });
-    daemon.run_periodically(
-        std::chrono::hours(1), "gone-bots", [&db] { return db.transact(delete_orphaned_rules); });
+    daemon.run_periodically(std::chrono::hours(1), "purge-orphaned-gift-rules",
+        [&db] { return db.transact(delete_orphaned_rules); });
     return out;
 }
 

@@ -7,12 +7,12 @@
 
 namespace coursegate::rewards::gifts {
 
-using texts::say;
+using texts::msg;
 
 http::response render_admin_page(
-    const context& ctx, const visitor& who, std::string_view page, nlohmann::json data)
+    const context& ctx, const visitor& viewer, std::string_view page, nlohmann::json data)
 {
-    auto part = ctx.pages.render_content(page, data, site::reader_of(who));
+    auto part = ctx.pages.render_content(page, data, site::reader_of(viewer));
     part.is_wide = true;
     if (data.contains("catalogue"))
         part.scripts = {ctx.pages.asset_path("gifts.js")};
@@ -37,17 +37,17 @@ std::string format_gift_label(const texts::localizer& tr, const gift& gift)
 std::string format_gift_label(
     const texts::localizer& tr, const rule& rule, const std::vector<gift>& catalogue)
 {
-    auto what = tr.text(say("a matching gift"));
+    auto gift_label = tr.text(msg("a matching gift"));
     if (rule.gift_id) {
         const auto listed = std::ranges::find(catalogue, *rule.gift_id, &gift::gift_id);
-        what = format_gift_label(
+        gift_label = format_gift_label(
             tr, gift{"", listed == catalogue.end() ? "🎁" : listed->emoji, rule.max_price_stars.value_or(0)});
     }
-    const texts::values arguments{{"gift", what}, {"channel", rule.channel.value_or("")}};
+    const texts::values arguments{{"gift", gift_label}, {"channel", rule.channel.value_or("")}};
     if (rule.occasion == on_new_gift)
-        return tr.text(say("Send each new matching gift to {channel}"), arguments);
-    return tr.text(rule.channel ? say("On course completion: {gift} to {channel}")
-                                : say("On course completion: {gift} to the student"),
+        return tr.text(msg("Send each new matching gift to {channel}"), arguments);
+    return tr.text(rule.channel ? msg("On course completion: {gift} to {channel}")
+                                : msg("On course completion: {gift} to the student"),
         arguments);
 }
 
@@ -56,19 +56,19 @@ std::string rule_status_text(const texts::localizer& tr, const rule& rule)
     if (rule.stop_reason)
         return translate(
             tr, {describe_skip_reason({"rule_stopped"}), describe_skip_reason({*rule.stop_reason})});
-    return tr.text(rule.requires_approval ? say("This rule requires your approval.")
-                                          : say("This rule sends gifts automatically."));
+    return tr.text(rule.requires_approval ? msg("This rule requires your approval.")
+                                          : msg("This rule sends gifts automatically."));
 }
 
 std::string occasion_label(const texts::localizer& tr, const occasion& occasion)
 {
-    return occasion.user_id ? occasion.name : tr.text(say("New gift {gift}"), {{"gift", occasion.name}});
+    return occasion.user_id ? occasion.name : tr.text(msg("New gift {gift}"), {{"gift", occasion.name}});
 }
 
 std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& snapshot)
 {
     return snapshot.balance
-               ? tr.text(say("The bot has {stars} ⭐."), {{"stars", tr.number(*snapshot.balance)}})
+               ? tr.text(msg("The bot has {stars} ⭐."), {{"stars", tr.number(*snapshot.balance)}})
                : translate(tr, describe_skip_reason({"balance_unknown"}));
 }
 
@@ -87,12 +87,12 @@ nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input
     }
     auto out = nlohmann::json::array();
     for (const auto& [sentence, occasions] : by_sentence) {
-        auto& one = out.emplace_back(nlohmann::json{{"sentence", sentence}});
+        auto& item = out.emplace_back(nlohmann::json{{"sentence", sentence}});
         for (std::size_t i = 0; i < std::min(occasions.size(), max_names); ++i)
-            links.add_to(one["names"].emplace_back(nlohmann::json{{"is_first_name", i == 0}}),
+            links.add_to(item["names"].emplace_back(nlohmann::json{{"is_first_name", i == 0}}),
                 occasions[i]->user_id, occasion_label(tr, *occasions[i]));
         if (occasions.size() > max_names)
-            one["count"] = tr.number(std::ssize(occasions));
+            item["count"] = tr.number(std::ssize(occasions));
     }
     return out;
 }

@@ -18,7 +18,7 @@ using page_response = async::task<http::response>;
 
 // A page of the admin area. With `data["fault"]` the status is 422.
 http::response render_admin_page(
-    const context& ctx, const visitor& who, std::string_view page, nlohmann::json data);
+    const context& ctx, const visitor& viewer, std::string_view page, nlohmann::json data);
 
 std::string admin_page_path(const bot& app);   // the bot's page; ends in a query
 std::string admin_page_path(const rule& rule); // the rule's page

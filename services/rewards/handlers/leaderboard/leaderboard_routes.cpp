@@ -19,7 +19,7 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // The answer of a form whose only field, `name`, is "yes" or "no".
 bool parse_yes_no_form(http::request& request, const char* name)
@@ -38,106 +38,109 @@ bool parse_flag_body(const http::request& request, const char* name)
     return out;
 }
 
-async::task<std::vector<student_rank>> load_own_ranks(const context& ctx, const visitor& who)
+async::task<std::vector<student_rank>> load_own_ranks(const context& ctx, const visitor& viewer)
 {
     co_return co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return list_student_ranks(tx, who.user_id); });
+        [&](db::transaction& tx) { return list_student_ranks(tx, viewer.user_id); });
 }
 
 async::task<std::vector<leaderboard_setting>> load_leaderboard_settings(
-    const context& ctx, const visitor& who)
+    const context& ctx, const visitor& viewer)
 {
     co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return list_leaderboard_settings(tx, rights_of(who).editable_courses());
+        return list_leaderboard_settings(tx, rights_of(viewer).editable_courses());
     });
 }
 
-async::task<http::response> leaderboard_page(const context& ctx, http::request&, const visitor& who)
+async::task<http::response> leaderboard_page(const context& ctx, http::request&, const visitor& viewer)
 {
-    const auto found = co_await load_own_ranks(ctx, who);
-    const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"none", found.empty()}};
-    for (const auto& standing : found) {
-        auto one = site::json_of(standing);
-        one["has_place"] = standing.rank.has_value();
-        one["has_medals"] = !standing.medals.empty();
-        one["all_points"] = tr.number(standing.points);
-        data["courses"].push_back(std::move(one));
+    const auto ranks = co_await load_own_ranks(ctx, viewer);
+    const site::page_translator tr(ctx.pages, viewer);
+    nlohmann::json data{{"none", ranks.empty()}};
+    for (const auto& rank : ranks) {
+        auto item = site::json_of(rank);
+        item["has_place"] = rank.rank.has_value();
+        item["has_medals"] = !rank.medals.empty();
+        item["all_points"] = tr.number(rank.points);
+        data["courses"].push_back(std::move(item));
     }
-    co_return to_response(ctx.pages.render_content("leaderboard", data, reader_of(who)));
+    co_return to_response(ctx.pages.render_content("leaderboard", data, reader_of(viewer)));
 }
 
 async::task<http::response> handle_leaderboard_opt_out(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto course_id = site::path_id(request, "course_id");
     const bool is_hidden = parse_yes_no_form(request, "hidden");
     co_await ctx.db.transact(
-        [&](db::transaction& tx) { set_leaderboard_opt_out(tx, who.user_id, course_id, is_hidden); });
+        [&](db::transaction& tx) { set_leaderboard_opt_out(tx, viewer.user_id, course_id, is_hidden); });
     co_return http::response::redirect("/leaderboard");
 }
 
-async::task<http::response> leaderboard_settings_page(const context& ctx, http::request&, const visitor& who)
+async::task<http::response> leaderboard_settings_page(
+    const context& ctx, http::request&, const visitor& viewer)
 {
-    const auto found = co_await load_leaderboard_settings(ctx, who);
-    const site::page_translator tr(ctx.pages, who);
-    nlohmann::json data{{"tab", staff_tabs_data(who, "leaderboards")}, {"none", found.empty()}};
-    for (const auto& leaderboard : found) {
-        auto one = site::json_of(leaderboard);
+    const auto leaderboards = co_await load_leaderboard_settings(ctx, viewer);
+    const site::page_translator tr(ctx.pages, viewer);
+    nlohmann::json data{{"tab", staff_tabs_data(viewer, "leaderboards")}, {"none", leaderboards.empty()}};
+    for (const auto& leaderboard : leaderboards) {
+        auto item = site::json_of(leaderboard);
         if (leaderboard.ranked_student_count > 0)
-            one["how_many"] = tr.plural(say("{n} student ranked this month"),
-                say("{n} students ranked this month"), leaderboard.ranked_student_count);
-        data["courses"].push_back(std::move(one));
+            item["how_many"] = tr.plural(msg("{n} student ranked this month"),
+                msg("{n} students ranked this month"), leaderboard.ranked_student_count);
+        data["courses"].push_back(std::move(item));
     }
-    auto part = ctx.pages.render_content("leaderboard_settings", data, reader_of(who));
+    auto part = ctx.pages.render_content("leaderboard_settings", data, reader_of(viewer));
     part.is_wide = true;
     co_return to_response(part);
 }
 
 async::task<http::response> handle_toggle_leaderboard(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto course_id = site::path_id(request, "course_id");
     const bool is_enabled = parse_yes_no_form(request, "on");
-    const auto by = who.as_actor(request);
-    co_await ctx.db.transact(
-        [&](db::transaction& tx) { set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_enabled); });
+    const auto by = viewer.as_actor(request);
+    co_await ctx.db.transact([&](db::transaction& tx) {
+        set_leaderboard_enabled(tx, by, rights_of(viewer), course_id, is_enabled);
+    });
     co_return http::response::redirect("/admin/rewards/leaderboards");
 }
 
-async::task<http::response> own_ranks_route(const context& ctx, http::request&, const visitor& who)
+async::task<http::response> own_ranks_route(const context& ctx, http::request&, const visitor& viewer)
 {
-    const auto found = co_await load_own_ranks(ctx, who);
-    co_return http::response::json(200, {{"leaderboards", site::json_of(found)}});
+    const auto ranks = co_await load_own_ranks(ctx, viewer);
+    co_return http::response::json(200, {{"leaderboards", site::json_of(ranks)}});
 }
 
 async::task<http::response> leaderboard_opt_out_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto course_id = site::path_id(request, "course_id");
     const bool is_hidden = parse_flag_body(request, "is_hidden");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(
-            200, site::json_of(set_leaderboard_opt_out(tx, who.user_id, course_id, is_hidden)));
+            200, site::json_of(set_leaderboard_opt_out(tx, viewer.user_id, course_id, is_hidden)));
     });
 }
 
-async::task<http::response> leaderboard_settings_route(const context& ctx, http::request&, const visitor& who)
+async::task<http::response> leaderboard_settings_route(
+    const context& ctx, http::request&, const visitor& viewer)
 {
-    const auto found = co_await load_leaderboard_settings(ctx, who);
-    co_return http::response::json(200, {{"courses", site::json_of(found)}});
+    const auto leaderboards = co_await load_leaderboard_settings(ctx, viewer);
+    co_return http::response::json(200, {{"courses", site::json_of(leaderboards)}});
 }
 
 async::task<http::response> toggle_leaderboard_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto course_id = site::path_id(request, "course_id");
     const bool is_enabled = parse_flag_body(request, "is_enabled");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         return site::json_response(
-            200, site::json_of(set_leaderboard_enabled(tx, by, rights_of(who), course_id, is_enabled)));
+            200, site::json_of(set_leaderboard_enabled(tx, by, rights_of(viewer), course_id, is_enabled)));
     });
 }
 

@@ -48,7 +48,7 @@ void start_score_updates(runtime::slice_daemon& daemon)
     daemon.subscriptions().on<events::course_structure_synced>(
         "rewards.leaderboard", "leaderboards.on_course_structure_synced", points_change_handler{db});
     daemon.run_periodically(
-        std::chrono::seconds(4), "standings", [&db] { return refresh_score_batches(db); });
+        std::chrono::seconds(4), "refresh-scores", [&db] { return refresh_score_batches(db); });
 }
 
 } // namespace coursegate::rewards

@@ -18,12 +18,12 @@ async function refreshPreview() {
     form.querySelector('#forecast').replaceChildren();
     return;
   }
-  const notifies = form.elements.tells?.checked; // it may have been checked since the request left
+  const notifies = form.elements.notifies?.checked; // it may have been checked since the request left
   for (const id of ['#preview', '#forecast']) {
     const [old, drawn] = [document.querySelector(id), page.querySelector(id)];
     if (!old.isEqualNode(drawn)) old.replaceChildren(...drawn.childNodes); // a screen reader hears only changes
   }
-  if (form.elements.tells) form.elements.tells.checked = Boolean(notifies);
+  if (form.elements.notifies) form.elements.notifies.checked = Boolean(notifies);
   for (const id of ['#title', '#text']) form.querySelector(id).placeholder = page.querySelector(id).placeholder;
 }
 

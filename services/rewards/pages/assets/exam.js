@@ -97,7 +97,7 @@ async function sendAnswer(s, ordinal, answer) {
     form.dataset.state = reply.state;
     form.dataset.stored = reply.version;
     form.querySelector('.if-unclear').textContent = reply.clarification;
-    if (reply.was_overtaken) fillForm(form, reply); // another device has given a newer answer
+    if (reply.was_superseded) fillForm(form, reply); // another device has given a newer answer
   }
   return reply;
 }

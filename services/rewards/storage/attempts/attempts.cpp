@@ -129,9 +129,10 @@ nlohmann::json parse_json_column(const pqxx::row& row, const char* name)
 }
 
 // The column answers.given: a list of indexes, or a string.
-nlohmann::json answer_to_json(const question& to, const student_answer& given)
+nlohmann::json answer_to_json(const question& question, const student_answer& answer)
 {
-    return to.is_multiple_choice() ? nlohmann::json(given.picked) : nlohmann::json(given.text);
+    return question.is_multiple_choice() ? nlohmann::json(answer.selected_options)
+                                         : nlohmann::json(answer.text);
 }
 
 student_answer answer_from_json(const nlohmann::json& stored)
@@ -140,15 +141,15 @@ student_answer answer_from_json(const nlohmann::json& stored)
     if (stored.is_string())
         stored.get_to(out.text);
     else
-        stored.get_to(out.picked);
+        stored.get_to(out.selected_options);
     return out;
 }
 
-answered_question with_stored_answer(question asked, const pqxx::row& row)
+answered_question with_stored_answer(question content, const pqxx::row& row)
 {
-    answered_question out{std::move(asked), {}, db::get<std::int64_t>(row, "version")};
+    answered_question out{std::move(content), {}, db::get<std::int64_t>(row, "version")};
     if (!row["given"].is_null())
-        out.given = answer_from_json(parse_json_column(row, "given"));
+        out.answer = answer_from_json(parse_json_column(row, "given"));
     return out;
 }
 
@@ -167,23 +168,24 @@ std::vector<exam_attempt> list_student_attempts(
 
 } // namespace
 
-exam_taker load_exam_taker(db::transaction& tx, const site::visitor& who, const base::uuid& exam_id)
+exam_taker load_exam_taker(db::transaction& tx, const site::visitor& viewer, const base::uuid& exam_id)
 {
     auto found = find_exam(tx, exam_id);
     if (!found)
         throw site::not_found("Exam not found.", "id");
     exam_taker out;
     out.settings = std::move(*found);
-    out.attempts = list_student_attempts(tx, exam_id, who.user_id);
+    out.attempts = list_student_attempts(tx, exam_id, viewer.user_id);
     if (!out.attempts.empty() && !out.attempts.front().is_passed.value_or(true))
         out.lessons_to_review = choose_lessons_to_review(db::read_all<lesson_result>(
             tx.exec(select_lesson_results, out.attempts.front().attempt_id, out.settings.course_id)));
-    const auto facts = tx.exec(select_taker, exam_id, who.user_id, out.settings.retake_wait_minutes);
+    const auto facts = tx.exec(select_taker, exam_id, viewer.user_id, out.settings.retake_wait_minutes);
     out.is_offered = db::get<bool>(facts[0], "is_offered");
     out.has_finished = db::get<bool>(facts[0], "has_finished");
     out.attempts_left = db::get<int>(facts[0], "attempts_left");
     out.retake_available_at = db::get_optional<base::time_point>(facts[0], "retake_available_at");
-    out.is_staff = !out.has_finished && rights_of(who, site::right::course).can_edit(out.settings.course_id);
+    out.is_staff =
+        !out.has_finished && rights_of(viewer, site::right::course).can_edit(out.settings.course_id);
     if (!out.is_offered && !out.is_staff && out.attempts.empty())
         throw site::not_found("Exam not found.", "id");
     return out;
@@ -194,26 +196,26 @@ std::vector<base::uuid> list_student_exams(db::transaction& tx, const base::uuid
     return db::column<base::uuid>(tx.exec(select_taker_exams, user_id), "exam_id");
 }
 
-exam_taker lock_exam_taker(db::transaction& tx, const site::visitor& who, const base::uuid& exam_id)
+exam_taker lock_exam_taker(db::transaction& tx, const site::visitor& viewer, const base::uuid& exam_id)
 {
-    tx.exec(lock_taker_attempts, who.user_id);
-    return load_exam_taker(tx, who, exam_id);
+    tx.exec(lock_taker_attempts, viewer.user_id);
+    return load_exam_taker(tx, viewer, exam_id);
 }
 
-base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const exam_taker& taker)
+base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const exam_taker& student)
 {
-    const auto& exam = taker.settings;
+    const auto& exam = student.settings;
     auto drawn = nlohmann::json::array();
     const auto limit = static_cast<std::size_t>(exam.questions_per_attempt);
     for (const auto& q :
         pick_random_questions(list_questions(tx, exam.exam_id), limit, base::random_bytes(32)))
         drawn.push_back(question_to_json(q));
     record_gateway_visibility(tx);
-    if (taker.is_staff)
+    if (student.is_staff)
         tx.exec(delete_trials, exam.exam_id, user_id);
     const auto id = base::new_uuid();
     if (drawn.empty() || tx.exec(insert_attempt, id, exam.exam_id, user_id, drawn.dump(), exam.pass_percent,
-                               exam.minutes, taker.is_staff)
+                               exam.minutes, student.is_staff)
                              .empty())
         throw site::request_error(site::error_kind::conflict,
             base::name_of(drawn.empty() ? attempt_blocker::no_questions : attempt_blocker::no_attempts_left),
@@ -247,11 +249,11 @@ saved_answer save_answer(
     if (!out.attempt.is_open)
         return out;
     site::validate_range(write.ordinal, "ordinal", 0, out.attempt.question_count - 1);
-    auto asked = question_from_json(parse_json_column(locked.at(0), "asked"));
-    const auto given = answer_to_json(asked, validate_answer(asked, write.given));
-    const auto stored =
-        tx.exec(upsert_answer, attempt_id, write.ordinal, asked.question_id, given.dump(), write.version);
-    out.stored = with_stored_answer(std::move(asked), stored.at(0));
+    auto content = question_from_json(parse_json_column(locked.at(0), "asked"));
+    const auto answer_json = answer_to_json(content, validate_answer(content, write.answer));
+    const auto stored = tx.exec(
+        upsert_answer, attempt_id, write.ordinal, content.question_id, answer_json.dump(), write.version);
+    out.stored = with_stored_answer(std::move(content), stored.at(0));
     return out;
 }
 
@@ -263,7 +265,7 @@ void submit_attempt(db::transaction& tx, const base::uuid& attempt_id)
     exam_finished event;
     std::vector<bool> marks;
     for (const auto& q : list_attempt_questions(tx, attempt_id)) {
-        marks.push_back(is_correct_answer(q.content, q.given));
+        marks.push_back(is_correct_answer(q.content, q.answer));
         event.correct_count += marks.back() ? 1 : 0;
         ++event.question_count;
     }
@@ -290,9 +292,10 @@ std::optional<unclear_answer> submit_own_attempt(
     {
         const auto questions = list_attempt_questions(tx, attempt_id);
         for (std::size_t ordinal = 0; ordinal < questions.size(); ++ordinal)
-            if (auto asked = clarifying_question(questions[ordinal].content, questions[ordinal].given);
-                !asked.empty())
-                return unclear_answer{ordinal, questions[ordinal].given.text, std::move(asked)};
+            if (auto clarification =
+                    clarifying_question(questions[ordinal].content, questions[ordinal].answer);
+                !clarification.empty())
+                return unclear_answer{ordinal, questions[ordinal].answer.text, std::move(clarification)};
     }
     submit_attempt(tx, attempt_id);
     return std::nullopt;

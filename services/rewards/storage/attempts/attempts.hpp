@@ -29,17 +29,17 @@ inline constexpr std::int64_t max_answer_version = (std::int64_t{1} << 53) - 1; 
 
 // Submits the person's attempt first, if its time is over. Throws request_error (not_found) unless a template that is
 // enabled names the exam, or the person has taken the exam, or is of its staff.
-exam_taker load_exam_taker(db::transaction& tx, const site::visitor& who, const base::uuid& exam_id);
+exam_taker load_exam_taker(db::transaction& tx, const site::visitor& viewer, const base::uuid& exam_id);
 
 // The exams that the person may take or has taken, the oldest first.
 std::vector<base::uuid> list_student_exams(db::transaction& tx, const base::uuid& user_id);
 
 // Like load_exam_taker(), and no other transaction starts an attempt of this person until this one ends.
-exam_taker lock_exam_taker(db::transaction& tx, const site::visitor& who, const base::uuid& exam_id);
+exam_taker lock_exam_taker(db::transaction& tx, const site::visitor& viewer, const base::uuid& exam_id);
 
-// Draws the questions and starts the timer. `taker` comes from lock_exam_taker() and has no blocker. A free attempt is
+// Draws the questions and starts the timer. `student` comes from lock_exam_taker() and has no blocker. A free attempt is
 // used before a bought one. A staff preview replaces the person's earlier previews. Returns the attempt's id.
-base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const exam_taker& taker);
+base::uuid start_attempt(db::transaction& tx, const base::uuid& user_id, const exam_taker& student);
 
 // Throws request_error (not_found) for an attempt of somebody else.
 exam_attempt find_own_attempt(db::transaction& tx, const base::uuid& user_id, const base::uuid& attempt_id);
@@ -50,7 +50,7 @@ std::vector<answered_question> list_attempt_questions(db::transaction& tx, const
 struct answer_input
 {
     std::int64_t ordinal = 0; // from 0
-    student_answer given{};
+    student_answer answer{};
     std::int64_t version = 0; // above 0; a later tap has a higher one
 };
 struct saved_answer

@@ -95,16 +95,16 @@ struct locked_certificate
     void require_issued() const
     {
         if (!stored.newest)
-            throw certificate_conflict_error(texts::say("This certificate has not been issued yet."));
+            throw certificate_conflict_error(texts::msg("This certificate has not been issued yet."));
     }
 
     // The log outlives the account, so the row has no name in it.
-    void write_audit_log(db::transaction& tx, const site::actor& by, std::string_view what,
+    void write_audit_log(db::transaction& tx, const site::actor& by, std::string_view action,
         const nlohmann::json& before, nlohmann::json after) const
     {
         after["title"] = definition.title;
         after["user_id"] = base::to_string(stored.user_id);
-        site::write_audit(tx, "rewards", by, what,
+        site::write_audit(tx, "rewards", by, action,
             "course/" + std::to_string(definition.courses.front()) + "/certificate/" +
                 base::to_string(stored.certificate_id),
             before, after);
@@ -142,11 +142,11 @@ bool was_revoked_before_erasure(db::transaction& tx, std::string_view code)
     return db::get_first<bool>(tx.exec(select_erased_code, code), "was_revoked").value_or(false);
 }
 
-bool may_read_certificate(db::transaction& tx, const certificate& certificate, const site::visitor& who)
+bool may_read_certificate(db::transaction& tx, const certificate& certificate, const site::visitor& viewer)
 {
-    if (certificate.shared_at || who.user_id == certificate.user_id)
+    if (certificate.shared_at || viewer.user_id == certificate.user_id)
         return true;
-    const auto rights = rights_of(who, site::right::students);
+    const auto rights = rights_of(viewer, site::right::students);
     const auto definition = find_template(tx, certificate.template_id).value();
     return std::ranges::all_of(
         definition.courses, [&](std::int64_t course_id) { return rights.can_view(course_id); });
@@ -155,35 +155,35 @@ bool may_read_certificate(db::transaction& tx, const certificate& certificate, c
 certificate set_certificate_public(
     db::transaction& tx, const site::actor& by, const base::uuid& certificate_id, bool is_shared)
 {
-    const locked_certificate held(tx, certificate_id);
-    if (held.stored.shared_at.has_value() == is_shared)
-        return held.stored;
-    held.require_issued();
+    const locked_certificate locked(tx, certificate_id);
+    if (locked.stored.shared_at.has_value() == is_shared)
+        return locked.stored;
+    locked.require_issued();
     tx.exec(update_certificate_shared, certificate_id, is_shared);
-    held.write_audit_log(
+    locked.write_audit_log(
         tx, by, "certificate.share", {{"is_shared", !is_shared}}, {{"is_shared", is_shared}});
     return find_certificate(tx, certificate_id).value();
 }
 
 certificate set_holder_name(db::transaction& tx, const signing_context& signing, const site::actor& by,
-    name_editor who, const base::uuid& certificate_id, std::string_view name)
+    name_editor editor, const base::uuid& certificate_id, std::string_view name)
 {
-    using texts::say;
+    using texts::msg;
     const auto checked = validate_holder_name(name, "name");
-    const locked_certificate held(tx, certificate_id);
-    const auto& current = held.stored;
+    const locked_certificate locked(tx, certificate_id);
+    const auto& current = locked.stored;
     if (checked == (current.newest ? current.newest->name : current.name.value_or("")))
         return current;
-    const bool is_holders_correction = current.newest && who == name_editor::holder;
+    const bool is_holders_correction = current.newest && editor == name_editor::holder;
     if (current.revoked_at)
-        throw certificate_conflict_error(say("The name on a revoked certificate cannot be changed."), "name");
+        throw certificate_conflict_error(msg("The name on a revoked certificate cannot be changed."), "name");
     if (is_holders_correction && current.is_name_corrected)
         throw certificate_conflict_error(
-            say("You have already corrected the name once. To change it again, contact the course author."),
+            msg("You have already corrected the name once. To change it again, contact the course author."),
             "name");
     if (current.version >= max_certificate_versions)
         throw certificate_conflict_error(
-            say("The name on this certificate has been changed too many times."), "name");
+            msg("The name on this certificate has been changed too many times."), "name");
 
     tx.exec(update_certificate_name, certificate_id, checked, is_holders_correction);
     if (current.newest) {
@@ -192,11 +192,11 @@ certificate set_holder_name(db::transaction& tx, const signing_context& signing,
         sign_next_version(tx, signing, current_signing_key(tx, signing.keys), current, std::move(corrected));
     }
     else
-        reconcile_certificates(tx, signing, held.definition, {current.user_id}, false);
+        reconcile_certificates(tx, signing, locked.definition, {current.user_id}, false);
     auto out = find_certificate(tx, certificate_id);
     if (!out)
         throw site::not_found("The certificate requirements are no longer met.");
-    held.write_audit_log(
+    locked.write_audit_log(
         tx, by, "certificate.rename", {{"version", current.version}}, {{"version", out->version}});
     return std::move(*out);
 }
@@ -204,38 +204,38 @@ certificate set_holder_name(db::transaction& tx, const signing_context& signing,
 certificate revoke_certificate(db::transaction& tx, const site::actor& by, const base::uuid& staff_id,
     const base::uuid& certificate_id, std::string_view reason)
 {
-    const auto why = site::validate_line(reason, "reason", 300, 1);
-    const locked_certificate held(tx, certificate_id);
-    held.require_issued();
+    const auto valid_reason = site::validate_line(reason, "reason", 300, 1);
+    const locked_certificate locked(tx, certificate_id);
+    locked.require_issued();
     // A revocation by staff replaces one by a refund, so that buying again does not undo it.
-    if (held.stored.revoked_by)
-        return held.stored;
-    held.write_audit_log(tx, by, "certificate.revoke", {{"state", base::name_of(held.stored.state)}},
+    if (locked.stored.revoked_by)
+        return locked.stored;
+    locked.write_audit_log(tx, by, "certificate.revoke", {{"state", base::name_of(locked.stored.state)}},
         {{"state", base::name_of(certificate_state::withdrawn)}});
-    return mark_revoked(tx, held.definition, certificate_id, &by, staff_id, why);
+    return mark_revoked(tx, locked.definition, certificate_id, &by, staff_id, valid_reason);
 }
 
 certificate restore_certificate(db::transaction& tx, const site::actor& by, const base::uuid& certificate_id)
 {
-    const locked_certificate held(tx, certificate_id);
-    if (!held.stored.revoked_at)
-        return held.stored;
-    if (held.definition.is_sold && held.stored.order_id &&
-        !load_candidate(tx, held.definition, held.stored.user_id).order_id)
+    const locked_certificate locked(tx, certificate_id);
+    if (!locked.stored.revoked_at)
+        return locked.stored;
+    if (locked.definition.is_sold && locked.stored.order_id &&
+        !load_candidate(tx, locked.definition, locked.stored.user_id).order_id)
     {
-        if (held.stored.is_refunded())
+        if (locked.stored.is_refunded())
             throw certificate_conflict_error(
-                texts::say("This certificate was refunded. It will be restored if purchased again."));
+                texts::msg("This certificate was refunded. It will be restored if purchased again."));
         // The staff's revocation ends, and that of the refund stays.
-        held.write_audit_log(tx, by, "certificate.restore",
+        locked.write_audit_log(tx, by, "certificate.restore",
             {{"state", base::name_of(certificate_state::withdrawn)}},
             {{"state", base::name_of(certificate_state::withdrawn)}});
-        return mark_revoked(tx, held.definition, certificate_id, &by);
+        return mark_revoked(tx, locked.definition, certificate_id, &by);
     }
-    held.write_audit_log(tx, by, "certificate.restore",
+    locked.write_audit_log(tx, by, "certificate.restore",
         {{"state", base::name_of(certificate_state::withdrawn)}},
         {{"state", base::name_of(certificate_state::issued)}});
-    return mark_restored(tx, held.definition, certificate_id, &by);
+    return mark_restored(tx, locked.definition, certificate_id, &by);
 }
 
 } // namespace coursegate::rewards

@@ -27,9 +27,9 @@ bool is_erased_code(db::transaction& tx, std::string_view code);
 // For a code that is_erased_code() has accepted.
 bool was_revoked_before_erasure(db::transaction& tx, std::string_view code);
 
-// True if `who` may read the page and the files: everybody once the certificate is shared, before that the
+// True if `viewer` may read the page and the files: everybody once the certificate is shared, before that the
 // holder and the staff who see all courses of the template.
-bool may_read_certificate(db::transaction& tx, const certificate& certificate, const site::visitor& who);
+bool may_read_certificate(db::transaction& tx, const certificate& certificate, const site::visitor& viewer);
 
 // Makes the page public or private. Throws site::request_error (conflict) for sharing a certificate that is only
 // earned.
@@ -46,7 +46,7 @@ enum class name_editor
 // a new version under the same URL replaces the old one. The holder may correct once. Throws site::request_error
 // naming "name": invalid for a bad name, conflict for the holder's second correction and for a revoked certificate.
 certificate set_holder_name(db::transaction& tx, const signing_context& signing, const site::actor& by,
-    name_editor who, const base::uuid& certificate_id, std::string_view name);
+    name_editor editor, const base::uuid& certificate_id, std::string_view name);
 
 // Notifies the holder, with the reason. `staff_id` is nil for the admin token. Throws site::request_error: invalid
 // naming "reason" if it is empty or longer than 300 characters, conflict if the certificate is only earned.

@@ -8,7 +8,7 @@
 namespace coursegate::rewards {
 
 BOOST_DESCRIBE_STRUCT(issuance_state, (),
-    (certificate_id, state, missing, order_id, is_refunded, is_key_stolen, is_past_graduate))
+    (certificate_id, state, missing, order_id, is_refunded, is_key_compromised, is_past_graduate))
 
 namespace {
 
@@ -49,7 +49,7 @@ constexpr db::statement select_issuance_states{"rewards.select_issuance_states",
       c.certificate_id, c.state, coalesce(c.missing, '{}') as missing, c.order_id, c.is_past_graduate,
       coalesce(c.courses @> $2, false) as has_earned, c.revoked_at is not null and c.revoked_by is null as is_refunded,
       exists (select from rewards.certificate_versions i join rewards.keys k on k.number = i.key_number
-        where i.certificate_id = c.certificate_id and i.version = c.version and k.compromised_at is not null) as is_key_stolen
+        where i.certificate_id = c.certificate_id and i.version = c.version and k.compromised_at is not null) as is_key_compromised
     from people p
     left join rewards.certificates c on c.template_id = $1 and c.user_id = p.user_id
     cross join lateral (
@@ -171,7 +171,7 @@ issuance_forecast forecast_issuance(db::transaction& tx, const certificate_templ
         update_longest_name(out, input::clean_text(db::get<std::string>(row, "name")));
     for (const auto& c : load_required_lessons(tx, definition).courses)
         if (c.passable == 0)
-            out.unfinishable.push_back(c.course_id);
+            out.unfinishable_courses.push_back(c.course_id);
     return out;
 }
 

@@ -57,16 +57,16 @@ void wake_worker_if_enqueued(db::transaction& tx, const pqxx::result& marked)
 
 void enqueue_outdated_certificates(db::transaction& tx, const certificate_template& definition)
 {
-    std::vector<base::uuid> notified, untold;
+    std::vector<base::uuid> notified, unnotified;
     for (const auto& student : load_issuance_states(tx, definition, std::nullopt)) {
         const bool has_step = next_issuance_action(definition, student) != issuance_action::none;
         if (has_step && (definition.notifies_past_graduates || !finished_before_enabled(definition, student)))
             notified.push_back(student.facts.user_id.value());
-        else if (has_step || student.is_key_stolen)
-            untold.push_back(student.facts.user_id.value());
+        else if (has_step || student.is_key_compromised)
+            unnotified.push_back(student.facts.user_id.value());
     }
     wake_worker_if_enqueued(tx, tx.exec(upsert_due_batch, definition.template_id, notified, true));
-    wake_worker_if_enqueued(tx, tx.exec(upsert_due_batch, definition.template_id, untold, false));
+    wake_worker_if_enqueued(tx, tx.exec(upsert_due_batch, definition.template_id, unnotified, false));
 }
 
 } // namespace

@@ -76,7 +76,7 @@ public:
 
     void apply_issuance_action(const issuance_state& student)
     {
-        if (student.is_key_stolen) {
+        if (student.is_key_compromised) {
             const auto old = load_certificate(student.certificate_id.value());
             sign_next_version(tx_, signing_, cached_signing_key(), old, old.newest.value());
         }
@@ -152,9 +152,9 @@ private:
     // An earlier graduate who has just passed the exam, paid or given a name is notified like everybody else.
     void notify_holder(const issuance_state& before, const certificate& now)
     {
-        const bool is_unasked = now.is_past_graduate && (is_bulk_ || !before.certificate_id);
-        if (!is_unasked || template_.notifies_past_graduates)
-            notify_certificate_state(tx_, template_, now, is_unasked);
+        const bool is_unsolicited = now.is_past_graduate && (is_bulk_ || !before.certificate_id);
+        if (!is_unsolicited || template_.notifies_past_graduates)
+            notify_certificate_state(tx_, template_, now, is_unsolicited);
     }
 
     db::transaction& tx_;
@@ -176,9 +176,9 @@ void reconcile_certificates(db::transaction& tx, const signing_context& signing,
     const certificate_template& definition, const std::vector<base::uuid>& user_ids, bool is_bulk)
 {
     tx.exec(lock_certificates_of_people, definition.template_id, user_ids);
-    certificate_reconciler clerk(tx, signing, definition, is_bulk);
+    certificate_reconciler reconciler(tx, signing, definition, is_bulk);
     for (const auto& c : load_issuance_states(tx, definition, user_ids))
-        clerk.apply_issuance_action(c);
+        reconciler.apply_issuance_action(c);
 }
 
 void sign_next_version(db::transaction& tx, const signing_context& signing, const signing_key& key,

@@ -10,7 +10,7 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 struct certificate_notification
 {
@@ -22,10 +22,10 @@ struct certificate_notification
 };
 
 void notify_certificate_holder(db::transaction& tx, const certificate_template& definition,
-    const certificate& certificate, bool is_unasked, const certificate_notification& content)
+    const certificate& certificate, bool is_unsolicited, const certificate_notification& content)
 {
     events::notification_requested notification(
-        events::sender::course_if(is_unasked, definition.courses.front()), certificate.user_id,
+        events::sender::course_if(is_unsolicited, definition.courses.front()), certificate.user_id,
         "certificate/" + base::to_string(certificate.certificate_id) + "/" + content.deduplication_key,
         content.heading, content.text,
         {{"title", certificate.newest ? certificate.newest->title : definition.title}});
@@ -41,65 +41,65 @@ certificate_notification missing_step_notification(
     const certificate_template& definition, const std::string& first)
 {
     if (first == "exam")
-        return {first, say("Take the exam to earn your certificate"),
-            say("You have passed all lessons. The certificate “{title}” also requires the exam."),
-            say("Go to exam"), "/exams/" + base::to_string(definition.exam_id.value())};
+        return {first, msg("Take the exam to earn your certificate"),
+            msg("You have passed all lessons. The certificate “{title}” also requires the exam."),
+            msg("Go to exam"), "/exams/" + base::to_string(definition.exam_id.value())};
     if (first == "purchase")
-        return {first, say("You have earned a certificate"),
-            say("You have met all requirements for the certificate “{title}”. You can buy it now."),
-            say("View certificate"), "/certificates"};
-    return {first, say("Your certificate needs your name"),
-        say("You have earned the certificate “{title}”. Enter your name as it should appear on it."),
-        say("Add your name"), "/certificates"};
+        return {first, msg("You have earned a certificate"),
+            msg("You have met all requirements for the certificate “{title}”. You can buy it now."),
+            msg("View certificate"), "/certificates"};
+    return {first, msg("Your certificate needs your name"),
+        msg("You have earned the certificate “{title}”. Enter your name as it should appear on it."),
+        msg("Add your name"), "/certificates"};
 }
 
 // A certificate can be revoked and restored many times, and each time needs its own notification.
-std::string unique_notification_key(std::string_view what)
+std::string unique_notification_key(std::string_view kind)
 {
-    return std::string(what) + "/" + base::to_string(base::new_uuid());
+    return std::string(kind) + "/" + base::to_string(base::new_uuid());
 }
 
 } // namespace
 
 void publish_certificate_event(
-    db::transaction& tx, const certificate& certificate, const events::cause& because)
+    db::transaction& tx, const certificate& certificate, const events::cause& cause)
 {
     const auto& document = certificate.newest.value();
     for (const auto& course : document.courses) {
         const certificate_issued event{certificate.certificate_id, certificate.template_id, certificate.code,
             document.title, certificate.user_id, course.course_id};
         if (certificate.revoked_at)
-            outbox::add(tx, "rewards", certificate_revoked{event, certificate.is_refunded()}, because);
+            outbox::add(tx, "rewards", certificate_revoked{event, certificate.is_refunded()}, cause);
         else
-            outbox::add(tx, "rewards", event, because);
+            outbox::add(tx, "rewards", event, cause);
     }
 }
 
 void notify_certificate_state(db::transaction& tx, const certificate_template& definition,
-    const certificate& certificate, bool is_unasked)
+    const certificate& certificate, bool is_unsolicited)
 {
-    certificate_notification content{"ready", say("Your certificate is ready"),
-        say("Congratulations! Your certificate “{title}” is ready to download and share."),
-        say("View certificate"), "/certificates"};
+    certificate_notification content{"ready", msg("Your certificate is ready"),
+        msg("Congratulations! Your certificate “{title}” is ready to download and share."),
+        msg("View certificate"), "/certificates"};
     if (certificate.state == certificate_state::earned)
         content = missing_step_notification(definition, certificate.missing.at(0));
     if (certificate.revoked_at) {
         content.deduplication_key = unique_notification_key("withdrawn");
-        content.heading = say("Your certificate has been revoked");
+        content.heading = msg("Your certificate has been revoked");
         content.text = certificate.is_refunded()
-                           ? say("The certificate “{title}” was refunded. Buy it again to restore it.")
-                           : say("The school has revoked the certificate “{title}”. Reason: {reason}");
+                           ? msg("The certificate “{title}” was refunded. Buy it again to restore it.")
+                           : msg("The school has revoked the certificate “{title}”. Reason: {reason}");
     }
-    notify_certificate_holder(tx, definition, certificate, is_unasked, content);
+    notify_certificate_holder(tx, definition, certificate, is_unsolicited, content);
 }
 
 void notify_certificate_restored(
     db::transaction& tx, const certificate_template& definition, const certificate& certificate)
 {
     notify_certificate_holder(tx, definition, certificate, true,
-        {unique_notification_key("restored"), say("Your certificate is valid again"),
-            say("Your certificate “{title}” has been restored. Its link is unchanged."),
-            say("View certificate"), "/certificates"});
+        {unique_notification_key("restored"), msg("Your certificate is valid again"),
+            msg("Your certificate “{title}” has been restored. Its link is unchanged."),
+            msg("View certificate"), "/certificates"});
 }
 
 } // namespace coursegate::rewards

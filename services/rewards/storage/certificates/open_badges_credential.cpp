@@ -16,22 +16,22 @@ issuer_profile make_issuer_profile(const std::string& site_url, const std::strin
 achievement make_achievement(const texts::catalogue& translations, const std::string& site_url,
     const base::uuid& template_id, const certificate_document& document)
 {
-    using texts::say;
+    using texts::msg;
     std::string criteria;
     for (const auto& course : document.courses)
         criteria += translations.text(document.language,
-                        say("Completed all tasks in {n} lesson of the course “{course}”."),
-                        say("Completed all tasks in {n} lessons of the course “{course}”."), course.lessons,
+                        msg("Completed all tasks in {n} lesson of the course “{course}”."),
+                        msg("Completed all tasks in {n} lessons of the course “{course}”."), course.lessons,
                         {{"course", course.title}}) +
                     " ";
     if (document.exam)
         criteria +=
-            translations.text(document.language, say("Passed the exam “{exam}” (passing score: {percent}%)."),
+            translations.text(document.language, msg("Passed the exam “{exam}” (passing score: {percent}%)."),
                 {{"exam", document.exam->title}, {"percent", std::to_string(document.exam->pass_percent)}});
     if (criteria.ends_with(' '))
         criteria.pop_back();
     return {site_url + std::string(achievement_path_prefix) + base::to_string(template_id), document.title,
-        translations.text(document.language, say("Certificate “{title}”, issued by “{school}”."),
+        translations.text(document.language, msg("Certificate “{title}”, issued by “{school}”."),
             {{"title", document.title}, {"school", document.school}}),
         criteria};
 }

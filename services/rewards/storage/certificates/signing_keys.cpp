@@ -69,18 +69,18 @@ std::optional<public_key> find_public_key(db::transaction& tx, std::string_view 
 }
 
 public_key rotate_signing_key(
-    db::transaction& tx, const base::keyring& keys, const site::actor& by, bool are_others_stolen)
+    db::transaction& tx, const base::keyring& keys, const site::actor& by, bool are_others_compromised)
 {
     const int number = db::get_first<int>(tx.exec(select_newest_key), "number").value_or(0) + 1;
     generate_signing_key(tx, keys, number);
     // The next sweep finds anything that a worker is signing with an old key right now.
-    if (are_others_stolen) {
+    if (are_others_compromised) {
         tx.exec(update_compromised_keys, number);
         for (const auto& d : list_templates(tx))
             enqueue_template_candidates(tx, d.template_id);
     }
     site::write_audit(tx, "rewards", by, "certificate.rotate_key",
-        "certificate-key/" + std::to_string(number), nullptr, {{"is_compromised", are_others_stolen}});
+        "certificate-key/" + std::to_string(number), nullptr, {{"is_compromised", are_others_compromised}});
     return list_public_keys(tx).front();
 }
 

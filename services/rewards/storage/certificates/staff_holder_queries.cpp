@@ -45,18 +45,18 @@ constexpr db::statement select_holder_counts{"rewards.select_holder_counts", R"(
 } // namespace
 
 std::vector<holder_row> list_holders(
-    db::transaction& tx, const site::staff_rights& rights, const holder_filter& only, int limit)
+    db::transaction& tx, const site::staff_rights& rights, const holder_filter& filter, int limit)
 {
     std::optional<base::time_point> before;
     std::optional<base::uuid> before_id;
-    if (only.cursor) {
-        const auto cut = only.cursor->find('_');
-        before = site::validate_time(only.cursor->substr(0, cut), "cursor");
-        before_id = site::validate_uuid(only.cursor->substr(cut + 1), "cursor");
+    if (filter.cursor) {
+        const auto cut = filter.cursor->find('_');
+        before = site::validate_time(filter.cursor->substr(0, cut), "cursor");
+        before_id = site::validate_uuid(filter.cursor->substr(cut + 1), "cursor");
     }
     return db::read_all<holder_row>(
-        tx.exec(select_holders, rights.viewable_courses(), only.certificate_id, only.template_id,
-            only.user_id, only.state, only.search_text, only.earned_since, before, before_id, limit));
+        tx.exec(select_holders, rights.viewable_courses(), filter.certificate_id, filter.template_id,
+            filter.user_id, filter.state, filter.search_text, filter.earned_since, before, before_id, limit));
 }
 
 std::string cursor_after(const holder_row& row)

@@ -58,7 +58,7 @@ struct holder_filter
 // Up to `limit` rows; the latest graduate comes first. Earned certificates of templates that are disabled are excluded.
 // Throws site::request_error naming "cursor".
 std::vector<holder_row> list_holders(
-    db::transaction& tx, const site::staff_rights& rights, const holder_filter& only, int limit);
+    db::transaction& tx, const site::staff_rights& rights, const holder_filter& filter, int limit);
 std::string cursor_after(const holder_row& row);
 
 // Throws site::request_error (not_found).

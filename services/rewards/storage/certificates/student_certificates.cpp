@@ -45,7 +45,7 @@ own_certificates load_own_certificates(db::transaction& tx, const base::uuid& us
         if (facts.was_revoked)
             out.revoked_titles.push_back(pending.for_template.title);
         if (!facts.is_excluded)
-            out.prospects.push_back(std::move(pending));
+            out.pending_certificates.push_back(std::move(pending));
     }
     return out;
 }

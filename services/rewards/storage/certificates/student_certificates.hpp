@@ -27,7 +27,7 @@ struct pending_certificate
 struct own_certificates
 {
     std::vector<certificate> held; // issued or revoked, the newest first
-    std::vector<pending_certificate> prospects;
+    std::vector<pending_certificate> pending_certificates;
     std::vector<std::string> revoked_titles{}; // of the certificates revoked in the person's other accounts
 };
 

@@ -84,10 +84,10 @@ bool can_view_template(const site::staff_rights& rights, const certificate_templ
     return std::ranges::all_of(definition.courses, [&](auto id) { return rights.can_view(id); });
 }
 
-void audit_template(db::transaction& tx, const site::actor& by, std::string_view what,
+void audit_template(db::transaction& tx, const site::actor& by, std::string_view action,
     const certificate_template& definition, const nlohmann::json& before, const nlohmann::json& after)
 {
-    site::write_audit(tx, "rewards", by, what,
+    site::write_audit(tx, "rewards", by, action,
         "course/" + std::to_string(definition.courses.front()) + "/certificate_template/" +
             base::to_string(definition.template_id),
         before, after);
@@ -109,7 +109,7 @@ void validate_template_courses(
         std::unique(definition.courses.begin(), definition.courses.end()), definition.courses.end());
     if (definition.courses.empty() || definition.courses.size() > max_courses_per_template)
         throw site::invalid(
-            "courses", input::error_message{std::string(texts::say("Select 1 to {max} courses.")),
+            "courses", input::error_message{std::string(texts::msg("Select 1 to {max} courses.")),
                            {{"max", std::to_string(max_courses_per_template)}}});
     for (const auto id : definition.courses)
         site::require_can_edit(rights, id, "courses");
@@ -120,43 +120,43 @@ void validate_template_courses(
 
 // Staff with permission in all courses of a template see its holders. So a member of one team who could move the template
 // to a course of their own would take the holders along, and would shut the author out.
-void require_owner_to_move_template(db::transaction& tx, const site::visitor& who,
-    const certificate_template& saved, const certificate_template& wanted)
+void require_owner_to_move_template(db::transaction& tx, const site::visitor& viewer,
+    const certificate_template& saved, const certificate_template& desired)
 {
-    if (saved.courses == wanted.courses || (!saved.is_enabled && is_unused_template(tx, saved.template_id)))
+    if (saved.courses == desired.courses || (!saved.is_enabled && is_unused_template(tx, saved.template_id)))
         return;
-    const auto owned = site::rights_of(who, site::right::owner);
+    const auto owned = site::rights_of(viewer, site::right::owner);
     const auto is_owned = [&](auto id) { return owned.can_edit(id); };
-    if (!std::ranges::all_of(saved.courses, is_owned) || !std::ranges::all_of(wanted.courses, is_owned))
+    if (!std::ranges::all_of(saved.courses, is_owned) || !std::ranges::all_of(desired.courses, is_owned))
         throw template_conflict_error("courses",
-            texts::say("This certificate is in use. Only the author of all its courses can change the course "
+            texts::msg("This certificate is in use. Only the author of all its courses can change the course "
                        "selection."));
 }
 
-void require_sales_permission(const site::visitor& who, const certificate_template& wanted)
+void require_sales_permission(const site::visitor& viewer, const certificate_template& desired)
 {
-    if (wanted.is_sold && !slices::is_enabled("billing"))
+    if (desired.is_sold && !slices::is_enabled("billing"))
         throw site::validation_error(
-            "is_sold", texts::say("Sales are not enabled on this site. Contact the site administrator."));
-    const auto rights = site::rights_of(who, site::right::sales);
-    if (!std::ranges::all_of(wanted.courses, [&](auto id) { return rights.can_edit(id); }))
+            "is_sold", texts::msg("Sales are not enabled on this site. Contact the site administrator."));
+    const auto rights = site::rights_of(viewer, site::right::sales);
+    if (!std::ranges::all_of(desired.courses, [&](auto id) { return rights.can_edit(id); }))
         throw site::invalid("is_sold",
             input::error_message{
-                std::string(texts::say(
+                std::string(texts::msg(
                     "To make a certificate paid or free, you need the sales permission in all of its courses.")),
                 {}});
 }
 
 // A paid certificate is given away by making it free, and also by issuing a free one beside it.
-void authorize_free_template(db::transaction& tx, const site::visitor& who,
-    const std::optional<certificate_template>& saved, const certificate_template& wanted)
+void authorize_free_template(db::transaction& tx, const site::visitor& viewer,
+    const std::optional<certificate_template>& saved, const certificate_template& desired)
 {
     const bool was_sold = saved && saved->is_sold;
-    if (wanted.is_sold || (!was_sold && !may_issue_new_certificates(saved, wanted)))
+    if (desired.is_sold || (!was_sold && !may_issue_new_certificates(saved, desired)))
         return;
     for (const auto& row :
-        tx.exec(select_courses_with_sold_template, was_sold ? saved->courses : wanted.courses))
-        site::require_free_access(who, db::get<std::int64_t>(row, "course_id"), "is_sold");
+        tx.exec(select_courses_with_sold_template, was_sold ? saved->courses : desired.courses))
+        site::require_free_access(viewer, db::get<std::int64_t>(row, "course_id"), "is_sold");
 }
 
 } // namespace
@@ -215,22 +215,22 @@ std::string default_certificate_text(
     const texts::catalogue& translations, const certificate_template& definition)
 {
     return translations.text(definition.language,
-        definition.courses.size() > 1 ? texts::say("has successfully completed the courses")
-                                      : texts::say("has successfully completed"),
+        definition.courses.size() > 1 ? texts::msg("has successfully completed the courses")
+                                      : texts::msg("has successfully completed"),
         {});
 }
 
 certificate_template validate_template(db::transaction& tx, const texts::catalogue& translations,
-    const site::staff_rights& rights, certificate_template wanted)
+    const site::staff_rights& rights, certificate_template desired)
 {
-    auto definition = std::move(wanted);
+    auto definition = std::move(desired);
     validate_template_courses(tx, rights, definition);
     if (definition.exam_id) {
         const auto found = find_exam(tx, *definition.exam_id);
         if (!found || std::ranges::find(definition.courses, found->course_id) == definition.courses.end())
             throw site::invalid("exam_id",
                 input::error_message{
-                    std::string(texts::say("The exam must belong to one of the selected courses.")), {}});
+                    std::string(texts::msg("The exam must belong to one of the selected courses.")), {}});
     }
     definition.language = site::validate_locale(definition.language, "language");
     definition.title = site::validate_line(definition.title, "title", 200);
@@ -245,54 +245,54 @@ certificate_template validate_template(db::transaction& tx, const texts::catalog
 }
 
 bool may_issue_new_certificates(
-    const std::optional<certificate_template>& saved, const certificate_template& wanted)
+    const std::optional<certificate_template>& saved, const certificate_template& desired)
 {
-    return wanted.is_enabled && (!saved || !saved->is_enabled || saved->courses != wanted.courses ||
-                                    saved->exam_id != wanted.exam_id || saved->is_sold != wanted.is_sold);
+    return desired.is_enabled && (!saved || !saved->is_enabled || saved->courses != desired.courses ||
+                                     saved->exam_id != desired.exam_id || saved->is_sold != desired.is_sold);
 }
 
-certificate_template save_template(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const certificate_template& wanted)
+certificate_template save_template(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
+    const certificate_template& desired)
 {
-    const auto& id = wanted.template_id;
+    const auto& id = desired.template_id;
     site::lock_item_id(tx, id);
     tx.exec(lock_template_row, id);
-    const auto saved = find_own_template(tx, site::rights_of(who), id);
+    const auto saved = find_own_template(tx, site::rights_of(viewer), id);
     if (saved)
-        require_owner_to_move_template(tx, who, *saved, wanted);
-    if (wanted.is_sold != (saved && saved->is_sold))
-        require_sales_permission(who, wanted);
-    authorize_free_template(tx, who, saved, wanted);
+        require_owner_to_move_template(tx, viewer, *saved, desired);
+    if (desired.is_sold != (saved && saved->is_sold))
+        require_sales_permission(viewer, desired);
+    authorize_free_template(tx, viewer, saved, desired);
     if (!saved)
         site::claim_item_id(tx, id, "id");
-    if ((!saved || saved->courses != wanted.courses) &&
-        !tx.exec(select_full_course, id, wanted.courses, max_templates_per_course).empty())
+    if ((!saved || saved->courses != desired.courses) &&
+        !tx.exec(select_full_course, id, desired.courses, max_templates_per_course).empty())
         throw site::limit_reached("courses",
-            {std::string(texts::say(
+            {std::string(texts::msg(
                  "A course can have up to {max} certificate templates. Edit or delete an existing one.")),
                 {{"max", std::to_string(max_templates_per_course)}}});
 
-    if (wanted.is_enabled && wanted.exam_id && find_exam(tx, *wanted.exam_id).value().attempt_size() == 0)
+    if (desired.is_enabled && desired.exam_id && find_exam(tx, *desired.exam_id).value().attempt_size() == 0)
         throw site::invalid("exam_id",
             input::error_message{
-                std::string(texts::say(
+                std::string(texts::msg(
                     "This exam has no questions yet. Add some first so that students can earn the certificate.")),
                 {}});
 
     const auto before = saved ? template_content_json(*saved) : nlohmann::json();
-    if (const auto after = template_content_json(wanted); before != after) {
-        tx.exec(upsert_template, id, wanted.courses, wanted.exam_id, wanted.language, wanted.title,
-            wanted.text, wanted.signer, wanted.signer_role, wanted.is_sold);
-        audit_template(tx, by, saved ? "certificate_template.change" : "certificate_template.create", wanted,
+    if (const auto after = template_content_json(desired); before != after) {
+        tx.exec(upsert_template, id, desired.courses, desired.exam_id, desired.language, desired.title,
+            desired.text, desired.signer, desired.signer_role, desired.is_sold);
+        audit_template(tx, by, saved ? "certificate_template.change" : "certificate_template.create", desired,
             before, after);
     }
     const bool was_on = saved && saved->is_enabled;
-    if (wanted.is_enabled && !was_on)
-        enable_template(tx, by, id, wanted.notifies_past_graduates);
-    else if (!wanted.is_enabled && was_on)
+    if (desired.is_enabled && !was_on)
+        enable_template(tx, by, id, desired.notifies_past_graduates);
+    else if (!desired.is_enabled && was_on)
         disable_template(tx, by, id);
-    else if (may_issue_new_certificates(saved, wanted)) {
-        tx.exec(restart_template, id, wanted.notifies_past_graduates);
+    else if (may_issue_new_certificates(saved, desired)) {
+        tx.exec(restart_template, id, desired.notifies_past_graduates);
         enqueue_template_candidates(tx, id);
     }
     return find_template(tx, id).value();
@@ -322,7 +322,7 @@ void delete_template(db::transaction& tx, const site::actor& by, const certifica
 {
     if (locked.is_enabled || !is_unused_template(tx, locked.template_id))
         throw template_conflict_error("id",
-            texts::say(
+            texts::msg(
                 "A certificate template can only be deleted if it is disabled and has never been issued or "
                 "purchased."));
     tx.exec(delete_template_rows, locked.template_id);

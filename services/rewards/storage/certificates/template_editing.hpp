@@ -44,22 +44,22 @@ std::string default_certificate_title(db::transaction& tx, const certificate_tem
 std::string default_certificate_text(
     const texts::catalogue& translations, const certificate_template& definition);
 
-// Returns `wanted` cleaned, with defaults for an empty title and text. Throws site::request_error naming the member:
+// Returns `desired` cleaned, with defaults for an empty title and text. Throws site::request_error naming the member:
 // for a course that `permissions` can't change, for an exam of another course, and for a bad text.
 certificate_template validate_template(db::transaction& tx, const texts::catalogue& translations,
-    const site::staff_rights& rights, certificate_template wanted);
+    const site::staff_rights& rights, certificate_template desired);
 
-// True if saving `wanted` over `saved` may give certificates to people who have none: `wanted` is enabled, and `saved`
+// True if saving `desired` over `saved` may give certificates to people who have none: `desired` is enabled, and `saved`
 // is missing, is disabled, or requires something else.
 bool may_issue_new_certificates(
-    const std::optional<certificate_template>& saved, const certificate_template& wanted);
+    const std::optional<certificate_template>& saved, const certificate_template& desired);
 
-// Creates or changes the template, and enables or disables it as `is_enabled` says. `wanted` comes from validate_template();
+// Creates or changes the template, and enables or disables it as `is_enabled` says. `desired` comes from validate_template();
 // its `signature` and `since` are ignored, and `notifies_past_graduates` counts only where may_issue_new_certificates(). Returns
 // what is stored. Throws site::request_error: as find_own_template(), limit_reached, and conflict naming "courses" if
 // somebody who is not the author of all of them changes the courses of a template that is in use.
-certificate_template save_template(
-    db::transaction& tx, const site::actor& by, const site::visitor& who, const certificate_template& wanted);
+certificate_template save_template(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
+    const certificate_template& desired);
 
 // An empty `png` removes the signature. Issued documents keep theirs.
 void save_signature_image(

@@ -18,7 +18,7 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // This lock lets attempts begin meanwhile.
 constexpr db::statement lock_exam_to_change{
@@ -63,19 +63,19 @@ constexpr db::statement delete_one_question{
     "rewards.delete_one_question", "delete from rewards.questions where question_id = $1"};
 
 site::request_error exam_conflict_error(
-    std::string_view slug, const input::error_message& why, std::string field)
+    std::string_view slug, const input::error_message& message, std::string field)
 {
-    site::request_error out(site::error_kind::conflict, slug, why.in_english(), std::move(field));
-    out.set_user_message(why);
+    site::request_error out(site::error_kind::conflict, slug, message.in_english(), std::move(field));
+    out.set_user_message(message);
     return out;
 }
 
 } // namespace
 
-void audit_exam(db::transaction& tx, const site::actor& by, std::string_view what, const exam& exam,
+void audit_exam(db::transaction& tx, const site::actor& by, std::string_view action, const exam& exam,
     const nlohmann::json& before, const nlohmann::json& after)
 {
-    site::write_audit(tx, "rewards", by, what,
+    site::write_audit(tx, "rewards", by, action,
         "course/" + std::to_string(exam.course_id) + "/exam/" + base::to_string(exam.exam_id), before, after);
 }
 
@@ -105,29 +105,29 @@ exam create_exam(db::transaction& tx, const site::actor& by, exam desired)
     if (std::ssize(list_exams(tx, std::vector{desired.course_id})) >= max_exams)
         throw site::limit_reached("course_id",
             error_message(
-                say("A course can have up to {max} exams. Delete one you no longer need."), max_exams));
+                msg("A course can have up to {max} exams. Delete one you no longer need."), max_exams));
     desired.exam_id = base::new_uuid();
-    const auto made =
+    const auto inserted =
         tx.exec(insert_exam, desired.exam_id, desired.course_id, desired.title, desired.questions_per_attempt,
             desired.minutes, desired.pass_percent, desired.attempt_count, desired.retake_wait_minutes);
-    if (made.affected_rows() == 0)
+    if (inserted.affected_rows() == 0)
         throw site::request_error(site::error_kind::not_found, site::slug::course_not_found,
             "Course " + std::to_string(desired.course_id) + " is not connected.", "course_id");
     audit_exam(tx, by, "exam.create", desired, nullptr, site::json_of(desired));
     return desired;
 }
 
-void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& exam)
+void authorize_free_attempts(db::transaction& tx, const site::visitor& viewer, const exam& exam)
 {
     if (!tx.exec(select_exam_products, exam.exam_id).empty())
-        site::require_free_access(who, exam.course_id, "attempt_count");
+        site::require_free_access(viewer, exam.course_id, "attempt_count");
 }
 
-void update_exam_settings(db::transaction& tx, const site::actor& by, const site::visitor& who,
+void update_exam_settings(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const exam& stored, const exam& desired)
 {
     if (desired.attempt_count > stored.attempt_count)
-        authorize_free_attempts(tx, who, stored);
+        authorize_free_attempts(tx, viewer, stored);
     tx.exec(update_exam, stored.exam_id, desired.title, desired.questions_per_attempt, desired.minutes,
         desired.pass_percent, desired.attempt_count, desired.retake_wait_minutes);
     if (const auto before = site::json_of(stored), after = site::json_of(desired); before != after)
@@ -141,11 +141,11 @@ void delete_exam(db::transaction& tx, const site::actor& by, const exam& exam)
     if (db::get<bool>(use[0], "is_required"))
         throw exam_conflict_error("exam_in_use",
             error_message(
-                say("A certificate requires this exam. Remove the exam from the certificate first.")),
+                msg("A certificate requires this exam. Remove the exam from the certificate first.")),
             "id");
     if (db::get<bool>(use[0], "is_sat"))
         throw exam_conflict_error(
-            "exam_in_use", error_message(say("Someone is taking this exam right now.")), "id");
+            "exam_in_use", error_message(msg("Someone is taking this exam right now.")), "id");
     tx.exec(delete_one_exam, exam.exam_id);
     audit_exam(tx, by, "exam.delete", exam, site::json_of(exam), nullptr);
 }
@@ -181,29 +181,29 @@ question save_question(db::transaction& tx, const site::actor& by, const exam& e
         throw site::invalid(error.field, error.message);
     validate_exam_lesson(tx, exam, submitted.lesson_id);
     const bool is_new = submitted.question_id.is_nil();
-    std::vector<question_draft> one{question_draft{submitted}};
+    std::vector<question_draft> drafts{question_draft{submitted}};
     if (is_new && std::cmp_greater_equal(exam.question_count, max_questions))
         throw site::limit_reached(
-            "text", error_message(say("An exam can have up to {max} questions."), max_questions));
+            "text", error_message(msg("An exam can have up to {max} questions."), max_questions));
     if (is_new)
-        import_question_drafts(tx, by, exam, one);
+        import_question_drafts(tx, by, exam, drafts);
     else {
         auto others = list_questions(tx, exam.exam_id);
         std::erase_if(
             others, [&](const question& other) { return other.question_id == submitted.question_id; });
-        mark_duplicates(one, others);
-        one[0].parsed.step_id = find_question(tx, exam, submitted.question_id).step_id;
+        mark_duplicates(drafts, others);
+        drafts[0].parsed.step_id = find_question(tx, exam, submitted.question_id).step_id;
     }
-    if (!one[0].is_new())
+    if (!drafts[0].is_new())
         throw exam_conflict_error(
-            site::slug::duplicate, error_message(say("This question is already in the exam.")), "text");
+            site::slug::duplicate, error_message(msg("This question is already in the exam.")), "text");
     if (!is_new && tx.exec(update_question, submitted.question_id, submitted.kind, submitted.text,
                          options_to_json(submitted.options).dump(), submitted.order,
                          submitted.is_case_sensitive, submitted.lesson_id)
                            .affected_rows() > 0)
         audit_exam(tx, by, "exam.change_question", exam, nlohmann::json::object(),
             {{"question_id", site::json_of(submitted.question_id)}});
-    return one[0].parsed;
+    return drafts[0].parsed;
 }
 
 void delete_question(
@@ -212,7 +212,7 @@ void delete_question(
     find_question(tx, exam, question_id);
     if (exam.question_count == 1 && db::get<bool>(tx.exec(select_exam_use, exam.exam_id)[0], "is_required"))
         throw exam_conflict_error("exam_in_use",
-            error_message(say(
+            error_message(msg(
                 "This is the last question of an exam that a certificate requires. Add another one first.")),
             "question");
     tx.exec(delete_one_question, question_id);

@@ -46,10 +46,10 @@ exam lock_editable_exam(db::transaction& tx, const site::staff_rights& rights, c
 // The caller has checked the permission for the course. course_not_found, limit_reached.
 exam create_exam(db::transaction& tx, const site::actor& by, exam desired);
 // Takes the title and the settings from `desired`.
-void update_exam_settings(db::transaction& tx, const site::actor& by, const site::visitor& who,
+void update_exam_settings(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const exam& stored, const exam& desired);
 // Requires `free_access` if a product has attempts at the exam. A withdrawn product counts, because it can return.
-void authorize_free_attempts(db::transaction& tx, const site::visitor& who, const exam& exam);
+void authorize_free_attempts(db::transaction& tx, const site::visitor& viewer, const exam& exam);
 // With its questions and results. exam_in_use while a certificate requires the exam, or somebody is taking it.
 void delete_exam(db::transaction& tx, const site::actor& by, const exam& exam);
 
@@ -66,7 +66,7 @@ void delete_question(
     db::transaction& tx, const site::actor& by, const exam& exam, const base::uuid& question_id);
 
 // Writes a row about `exam` into the audit log of its course.
-void audit_exam(db::transaction& tx, const site::actor& by, std::string_view what, const exam& exam,
+void audit_exam(db::transaction& tx, const site::actor& by, std::string_view action, const exam& exam,
     const nlohmann::json& before, const nlohmann::json& after);
 
 } // namespace coursegate::rewards

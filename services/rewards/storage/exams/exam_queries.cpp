@@ -59,7 +59,7 @@ void validate_exam_lesson(db::transaction& tx, const exam& exam, std::optional<s
     if (lesson_id &&
         std::ranges::count(list_exam_lessons(tx, exam), *lesson_id, &exam_lesson::lesson_id) == 0)
         throw site::invalid(
-            "lesson_id", error_message(texts::say("Select a lesson from the course of this exam.")));
+            "lesson_id", error_message(texts::msg("Select a lesson from the course of this exam.")));
 }
 
 } // namespace coursegate::rewards

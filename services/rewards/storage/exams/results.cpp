@@ -18,7 +18,7 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // `rest` is the share of correct answers to the attempt's other questions. Of typed answers only the wrong ones that
 // three people gave are read, so that nobody's own words are shown.
@@ -107,29 +107,29 @@ exam_totals load_exam_totals(db::transaction& tx, const base::uuid& exam_id)
 }
 
 std::vector<student_exam_result> list_exam_results(
-    db::transaction& tx, const base::uuid& exam_id, const exam_taker_filter& only, int skip, int limit)
+    db::transaction& tx, const base::uuid& exam_id, const exam_taker_filter& filter, int skip, int limit)
 {
     return db::read_all<student_exam_result>(
-        tx.exec(select_exam_takers, exam_id, only.search, skip, limit, only.user_id));
+        tx.exec(select_exam_takers, exam_id, filter.search, skip, limit, filter.user_id));
 }
 
-int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& who,
+int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const exam& exam, const base::uuid& user_id)
 {
-    authorize_free_attempts(tx, who, exam);
-    const auto given =
+    authorize_free_attempts(tx, viewer, exam);
+    const auto granted_count =
         db::get_first<int>(tx.exec(upsert_granted_attempt, exam.exam_id, user_id), "attempt_count");
-    if (!given)
+    if (!granted_count)
         throw site::not_found("This student has not taken the exam.", "user");
-    if (*given > max_granted_attempts)
+    if (*granted_count > max_granted_attempts)
         throw site::limit_reached("user",
-            error_message(say("A student can be granted up to {max} attempts."), max_granted_attempts));
+            error_message(msg("A student can be granted up to {max} attempts."), max_granted_attempts));
     const auto id = base::to_string(exam.exam_id);
     events::notification_requested notification(events::sender::course(exam.course_id), user_id,
-        "exam/" + id + "/try/" + std::to_string(*given), say("You have an extra exam attempt"),
-        say("The author has given you one more attempt at the exam “{exam}”."), {{"exam", exam.title}});
+        "exam/" + id + "/try/" + std::to_string(*granted_count), msg("You have an extra exam attempt"),
+        msg("The author has given you one more attempt at the exam “{exam}”."), {{"exam", exam.title}});
     notification.topic = "certificates";
-    notification.set_link("/exams/" + id, say("Go to exam"));
+    notification.set_link("/exams/" + id, msg("Go to exam"));
     notification.course_id = exam.course_id;
     outbox::add(tx, "rewards", notification, site::cause_of(by));
     audit_exam(tx, by, "exam.grant_attempt", exam, nullptr, {{"user_id", base::to_string(user_id)}});

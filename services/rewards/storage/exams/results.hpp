@@ -56,12 +56,12 @@ struct exam_taker_filter
 
 // The latest first.
 std::vector<student_exam_result> list_exam_results(
-    db::transaction& tx, const base::uuid& exam_id, const exam_taker_filter& only, int skip, int limit);
+    db::transaction& tx, const base::uuid& exam_id, const exam_taker_filter& filter, int skip, int limit);
 
 // Gives a taker one more attempt, ends the pause, and notifies them. Returns the attempts that are left. One
 // transaction with the notification and the audit row. Throws request_error: not_found for somebody who has not taken
 // the exam, limit_reached.
-int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& who,
+int grant_extra_attempt(db::transaction& tx, const site::actor& by, const site::visitor& viewer,
     const exam& exam, const base::uuid& user_id);
 
 // On an account merge the granted attempts add up; on account deletion they are removed.

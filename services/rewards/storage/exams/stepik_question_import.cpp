@@ -59,12 +59,12 @@ importable_steps load_importable_steps(db::transaction& tx, const exam& exam)
 
 void request_stepik_steps(db::transaction& tx, const site::actor& by, const exam& exam)
 {
-    events::questions_requested wanted;
-    wanted.course_id = exam.course_id;
-    wanted.request_id = base::new_uuid();
-    if (tx.exec(upsert_step_request, exam.course_id, wanted.request_id).affected_rows() == 0)
+    events::questions_requested request;
+    request.course_id = exam.course_id;
+    request.request_id = base::new_uuid();
+    if (tx.exec(upsert_step_request, exam.course_id, request.request_id).affected_rows() == 0)
         return;
-    outbox::add(tx, "rewards", wanted, site::cause_of(by));
+    outbox::add(tx, "rewards", request, site::cause_of(by));
     audit_exam(tx, by, "exam.request_questions", exam, nullptr, nlohmann::json::object());
 }
 

@@ -17,7 +17,7 @@
 namespace coursegate::rewards {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Null if `object` has no such member, or is no object.
 const nlohmann::json& json_member_or_null(const nlohmann::json& object, const char* name)
@@ -65,16 +65,17 @@ void parse_choice_step(question_draft& draft, const nlohmann::json& source, html
     }
     keep_option_references(draft);
     if (depends_on_sample(draft.parsed, json_member_or_null(source, "sample_size")))
-        draft.reject(error_message(say(
+        draft.reject(error_message(msg(
             "Stepik shows only some of these options, and they refer to each other. An exam would show them all.")));
     // Of several correct options of a single choice, Stepik shows each student one. Those that are referred to stay.
-    if (bool has_right = false; !is_several && draft.parsed.order == option_order::shuffled)
-        std::erase_if(draft.parsed.options,
-            [&](const option& option) { return option.is_correct && std::exchange(has_right, true); });
+    if (bool has_correct_option = false; !is_several && draft.parsed.order == option_order::shuffled)
+        std::erase_if(draft.parsed.options, [&](const option& option) {
+            return option.is_correct && std::exchange(has_correct_option, true);
+        });
     if (json_member_or_null(source, "preserve_order") == true && draft.parsed.order == option_order::shuffled)
         draft.parsed.order = option_order::fixed;
     if (json_member_or_null(source, "is_always_correct") == true)
-        draft.error = error_message(say("This is a survey: every answer counts as correct."));
+        draft.error = error_message(msg("This is a survey: every answer counts as correct."));
 }
 
 void parse_string_step(question_draft& draft, const nlohmann::json& source)
@@ -89,13 +90,13 @@ void parse_string_step(question_draft& draft, const nlohmann::json& source)
     });
     if (has_checker)
         draft.error =
-            error_message(say("A script grades this answer on Stepik. Exams can only compare text."));
+            error_message(msg("A script grades this answer on Stepik. Exams can only compare text."));
     else if (json_member_or_null(source, "is_text_disabled") == true)
-        draft.error = error_message(say("This step is answered with a file. Exams can only compare text."));
+        draft.error = error_message(msg("This step is answered with a file. Exams can only compare text."));
     else if (json_member_or_null(source, "use_re") == true ||
              json_member_or_null(source, "match_substring") == true)
         draft.error = error_message(
-            say("A regular expression or partial match grades this answer on Stepik. Exams require a full "
+            msg("A regular expression or partial match grades this answer on Stepik. Exams require a full "
                 "match."));
 }
 
@@ -121,7 +122,7 @@ question_draft step_to_question_draft(std::int64_t step_id, std::string_view blo
             out.parsed.options.push_back({stepik_number(o, "answer"), true, stepik_number(o, "max_error")});
     }
     else
-        out.error = error_message(say("Stepik did not return this step, or the step is too large."));
+        out.error = error_message(msg("Stepik did not return this step, or the step is too large."));
     out.reject(validate_question(out.parsed).message);
     return out;
 }

@@ -11,7 +11,8 @@ namespace coursegate::rewards::gifts {
 
 BOOST_DESCRIBE_STRUCT(bot_snapshot, (), (now, balance, reserve))
 BOOST_DESCRIBE_STRUCT(expense, (), (rule_id, person, receiver, gift_id, stars, paid_at))
-BOOST_DESCRIBE_STRUCT(occasion, (), (id, at, user_id, name, courses, has_met, closed_for, failed_at))
+BOOST_DESCRIBE_STRUCT(
+    occasion, (), (id, at, user_id, name, courses, has_started_bot, closed_recipients, failed_at))
 
 namespace {
 
@@ -56,7 +57,7 @@ constexpr db::statement select_occasions{"gifts.select_occasions", R"(
         order by c.user_id, k.courses, c.issued_at, c.certificate_id),
     occasions as (
         select f.id, f.at, f.user_id, coalesce(f.name, trim(concat_ws(' ', n.first_name, n.last_name))) as name, f.courses,
-            exists (select from telegram.v_known_chats m where m.bot = $1 and m.telegram_id = s.telegram_id) as has_met,
+            exists (select from telegram.v_known_chats m where m.bot = $1 and m.telegram_id = s.telegram_id) as has_started_bot,
             null as new_gift_id
         from finishers f join accounts.v_students s using (user_id) join accounts.v_names n using (user_id)
         where not f.is_past_graduate or exists (select from learning.v_lesson_state l
@@ -67,10 +68,10 @@ constexpr db::statement select_occasions{"gifts.select_occasions", R"(
     without_account as materialized (
         select * from rewards.gift_purchases p where p.triggered_at >= (select min(at) from occasions)
             and not exists (select from accounts.v_students s where s.user_id = p.user_id))
-    select o.*, coalesce(p.closed_for, '{}') as closed_for, p.failed_at
+    select o.*, coalesce(p.closed_recipients, '{}') as closed_recipients, p.failed_at
     from occasions o, lateral (
         select array_agg(coalesce(p.channel, '')) filter (
-                where p.blocks_repeat_gift or p.state in ('requested', 'unknown', 'done')) as closed_for,
+                where p.blocks_repeat_gift or p.state in ('requested', 'unknown', 'done')) as closed_recipients,
             max(p.answered_at) filter (where p.state in ('refused', 'not_completed')) as failed_at
         from (select * from rewards.gift_purchases where coalesce(user_id, erased_user_id) = any (array(
                 select other_id from accounts.v_same_person where user_id = o.user_id))

@@ -74,7 +74,7 @@ planner_input load_input_for_approval(
 {
     if (approved.selections.empty() || approved.selections.size() > max_selections)
         throw site::invalid(
-            "gifts", input::error_message{std::string(texts::say("Select 1 to {max} recipients.")),
+            "gifts", input::error_message{std::string(texts::msg("Select 1 to {max} recipients.")),
                          {{"max", std::to_string(max_selections)}}});
     lock_bot(tx, app);
     auto planning = load_planner_input(tx, app, max_stars_per_day);
@@ -90,7 +90,7 @@ planner_input load_input_for_approval(
         if (found == planning.occasions.end() || found->kind() != planning.rules[0].occasion)
             throw site::invalid("gifts",
                 input::error_message{std::string(
-                    texts::say("The list of gift recipients has changed. Review it and try again."))});
+                    texts::msg("The list of gift recipients has changed. Review it and try again."))});
         found->approved_gift = gift{selection.gift_id, "", selection.stars};
     }
     std::erase_if(planning.occasions, [](const occasion& occasion) { return !occasion.approved_gift; });
@@ -98,9 +98,9 @@ planner_input load_input_for_approval(
     return planning;
 }
 
-site::request_error skip_reason_to_error(const reason& why)
+site::request_error skip_reason_to_error(const reason& reason)
 {
-    const auto message = describe_skip_reason(why);
+    const auto message = describe_skip_reason(reason);
     site::request_error out(
         site::error_kind::conflict, site::slug::outdated, texts::in_english(message), "gifts");
     out.set_user_message({message.text, {message.values.begin(), message.values.end()}});

@@ -16,7 +16,7 @@
 namespace coursegate::rewards::gifts {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::int64_t low_balance_gift_count = 3; // the Stars run out when a rule can afford fewer gifts
 
@@ -54,7 +54,7 @@ void notify_bot_manager(db::transaction& tx, const bot& app, const base::uuid& u
     text.values["bot"] = app.username;
     events::notification_requested notification(events::sender::school(), user_id,
         "gifts/" + app.name + "/" + deduplication_key, heading, text.text, text.values);
-    notification.set_link(path, say("View gifts"));
+    notification.set_link(path, msg("View gifts"));
     notification.urgent = is_urgent;
     outbox::add(tx, "rewards", notification);
 }
@@ -64,7 +64,7 @@ void stop_rule(db::transaction& tx, const bot& app, const base::uuid& rule_id, c
     for (const auto& row : tx.exec(update_stopped, rule_id, code))
         if (const auto author_id = db::get_optional<base::uuid>(row, "author_id"))
             notify_bot_manager(tx, app, *author_id, "stopped/" + base::to_string(base::new_uuid()),
-                say("A gift rule for @{bot} has stopped"), describe_skip_reason({code}),
+                msg("A gift rule for @{bot} has stopped"), describe_skip_reason({code}),
                 "/admin/gifts/rules/" + base::to_string(rule_id), true);
 }
 
@@ -91,8 +91,8 @@ void notify_new_gifts(db::transaction& tx, const bot& app)
         for (const auto& user_id : list_catalog_watchers(tx, app))
             if (may_spend_stars(tx, user_id, app))
                 notify_bot_manager(tx, app, user_id, "new/" + gift.gift_id,
-                    say("New Telegram gift available"),
-                    {say("The bot @{bot} can now send {gift} for {stars} ⭐."),
+                    msg("New Telegram gift available"),
+                    {msg("The bot @{bot} can now send {gift} for {stars} ⭐."),
                         {{"gift", gift.emoji}, {"stars", std::to_string(gift.stars)}}},
                     "/admin/gifts?bot=" + app.name);
 }
@@ -111,8 +111,8 @@ void notify_low_balance(db::transaction& tx, const bot& app, const planner_input
             !is_low || !may_spend_stars(tx, *rule.author_id, app))
             continue;
         notify_bot_manager(tx, app, *rule.author_id, "low/" + base::to_iso8601(planning.snapshot.now),
-            say("@{bot} is running low on Stars"),
-            {say("Your gift rule has {allowed} ⭐ left to spend, and a gift costs {needed} ⭐."),
+            msg("@{bot} is running low on Stars"),
+            {msg("Your gift rule has {allowed} ⭐ left to spend, and a gift costs {needed} ⭐."),
                 {{"allowed", std::to_string(*left)}, {"needed", std::to_string(cheapest->stars)}}},
             "/admin/gifts?bot=" + app.name);
     }
@@ -130,11 +130,11 @@ void invite_students_to_bot(
     for (const auto& user_id : db::column<base::uuid>(tx.exec(insert_invited, app.name, students), "user_id"))
     {
         events::notification_requested notification(events::sender::course(course_of_student.at(user_id)),
-            user_id, "gifts/" + app.name + "/open", say("The school would like to send you a gift"),
-            say("You have earned a Telegram gift for completing the course. Link Telegram in your "
+            user_id, "gifts/" + app.name + "/open", msg("The school would like to send you a gift"),
+            msg("You have earned a Telegram gift for completing the course. Link Telegram in your "
                 "profile, then open @{bot} and tap “Start”."),
             {{"bot", app.username}});
-        notification.set_link("/profile", say("Go to profile"));
+        notification.set_link("/profile", msg("Go to profile"));
         notification.course_id = course_of_student.at(user_id);
         outbox::add(tx, "rewards", notification);
     }
@@ -144,7 +144,7 @@ void execute_gift_plan(db::transaction& tx, const bot& app, const planner_input&
 {
     const auto in_progress = db::column<base::uuid>(tx.exec(select_busy_rules, app.name), "rule_id");
     std::set<base::uuid> busy(in_progress.begin(), in_progress.end());
-    std::map<base::uuid, std::int64_t> strangers;
+    std::map<base::uuid, std::int64_t> students_to_invite;
     std::vector<std::int64_t> pending_certificate_gift_prices, pending_new_gift_prices;
     std::optional<base::time_point> approval_pending_since;
     const dry_run run(planning);
@@ -153,7 +153,7 @@ void execute_gift_plan(db::transaction& tx, const bot& app, const planner_input&
         const auto& occasion = planning.occasions[decision.occasion];
         if (decision.skip_reason) {
             if (!rule.requires_approval && decision.skip_reason->code == "no_chat_with_bot")
-                strangers.emplace(occasion.user_id.value(), occasion.courses.at(0));
+                students_to_invite.emplace(occasion.user_id.value(), occasion.courses.at(0));
         }
         else if (rule.requires_approval) {
             (occasion.user_id ? pending_certificate_gift_prices : pending_new_gift_prices)
@@ -163,7 +163,7 @@ void execute_gift_plan(db::transaction& tx, const bot& app, const planner_input&
         else if (busy.insert(rule.rule_id).second)
             request_gift_purchase(tx, app, rule, occasion, decision.chosen_gift.value());
     }
-    invite_students_to_bot(tx, app, strangers);
+    invite_students_to_bot(tx, app, students_to_invite);
     tx.exec(update_waiting, app.name, app.courses, pending_certificate_gift_prices, pending_new_gift_prices,
         approval_pending_since);
 }

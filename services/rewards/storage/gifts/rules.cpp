@@ -18,7 +18,7 @@
 namespace coursegate::rewards::gifts {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement select_rules{"gifts.select_rules",
     "select * from rewards.gift_rules where bot = $1 order by requires_approval, since, rule_id"};
@@ -37,7 +37,7 @@ constexpr db::statement upsert_rule{"gifts.upsert_rule", R"(
     where r.bot = $2
     returning *)"};
 
-constexpr db::statement update_asking{"gifts.update_asking", R"(
+constexpr db::statement update_requires_approval{"gifts.update_requires_approval", R"(
     update rewards.gift_rules set requires_approval = $2, author_id = $3, stop_reason = null, updated_at = now()
     where rule_id = $1 returning *)"};
 
@@ -69,7 +69,7 @@ std::string normalize_channel_name(std::string text)
     if (!is_long_enough || !(text.starts_with('@') || text.starts_with("-100")) ||
         text.find_first_not_of(allowed, 1) != std::string::npos)
         throw invalid_field_error(
-            "channel", say("Enter the channel as @name, or as an ID starting with -100."));
+            "channel", msg("Enter the channel as @name, or as an ID starting with -100."));
     return text;
 }
 
@@ -95,7 +95,7 @@ rule validate_rule(rule rule, const bot& app)
     rule.bot = app.name;
     site::validate_one_of(rule.occasion, "occasion", {on_certificate, on_new_gift});
     if (rule.course_id && std::ranges::count(app.courses, *rule.course_id) == 0)
-        throw invalid_field_error("course_id", say("This bot is not connected to that course."));
+        throw invalid_field_error("course_id", msg("This bot is not connected to that course."));
     if (rule.gift_id)
         rule.gift_id = site::validate_key(*rule.gift_id, "gift_id", 32);
     if (rule.gift_id && (!rule.max_price_stars || rule.min_price_stars != rule.max_price_stars))
@@ -105,16 +105,16 @@ rule validate_rule(rule rule, const bot& app)
         {std::tuple(rule.min_price_stars, rule.max_price_stars, "max_price_stars"),
             std::tuple(rule.min_supply, rule.max_supply, "max_supply")})
         if (from && to && *to < *from)
-            throw invalid_field_error(field, say("The maximum cannot be less than the minimum."));
+            throw invalid_field_error(field, msg("The maximum cannot be less than the minimum."));
     if (rule.channel)
         rule.channel = normalize_channel_name(*rule.channel);
     if (rule.occasion == on_new_gift) {
         if (!rule.channel)
             throw invalid_field_error(
-                "channel", say("A rule for newly released gifts requires a recipient channel."));
+                "channel", msg("A rule for newly released gifts requires a recipient channel."));
         if (rule.gift_id)
             throw invalid_field_error("gift_id",
-                say("Future gifts are not in the catalog yet. Use the price and supply filters instead."));
+                msg("Future gifts are not in the catalog yet. Use the price and supply filters instead."));
         rule.course_id.reset();
     }
     rule.text = site::validate_line(rule.text, "text", max_text_length);
@@ -129,7 +129,7 @@ rule save_rule(db::transaction& tx, const site::actor& by, const bot& app, const
     const auto before = find_rule(tx, gift_rule.rule_id);
     if (!before && std::ssize(list_rules(tx, app)) >= max_rules)
         throw site::limit_reached(
-            "bot", {std::string(say("A bot can have up to {max} rules. Delete one first.")),
+            "bot", {std::string(msg("A bot can have up to {max} rules. Delete one first.")),
                        {{"max", std::to_string(max_rules)}}});
     const auto saved = db::read_first<rule>(
         tx.exec(upsert_rule, gift_rule.rule_id, app.name, gift_rule.occasion, gift_rule.course_id,
@@ -144,19 +144,19 @@ rule save_rule(db::transaction& tx, const site::actor& by, const bot& app, const
     return *saved;
 }
 
-void set_requires_approval(
-    db::transaction& tx, const site::actor& by, const bot& app, const rule& seen, bool requires_approval)
+void set_requires_approval(db::transaction& tx, const site::actor& by, const bot& app,
+    const rule& displayed_rule, bool requires_approval)
 {
     lock_bot(tx, app);
-    const auto before = find_rule(tx, seen.rule_id);
-    if (!before || before->version != seen.version)
+    const auto before = find_rule(tx, displayed_rule.rule_id);
+    if (!before || before->version != displayed_rule.version)
         throw invalid_field_error(
-            "version", say("The rule has changed since you opened it. Review it and try again."));
+            "version", msg("The rule has changed since you opened it. Review it and try again."));
     if (!requires_approval && (!before->max_stars_per_day || !before->max_total_stars))
         throw invalid_field_error(
-            "version", say("An automatic rule requires both a daily limit and a total limit."));
-    const auto changed =
-        db::read<rule>(tx.exec(update_asking, seen.rule_id, requires_approval, seen.author_id)[0]);
+            "version", msg("An automatic rule requires both a daily limit and a total limit."));
+    const auto changed = db::read<rule>(tx.exec(
+        update_requires_approval, displayed_rule.rule_id, requires_approval, displayed_rule.author_id)[0]);
     site::write_audit(tx, "rewards", by,
         requires_approval ? "gift.rule_require_approval" : "gift.rule_automatic", bot_audit_target(app),
         site::json_of(before), site::json_of(changed));

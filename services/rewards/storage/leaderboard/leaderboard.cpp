@@ -57,10 +57,10 @@ constexpr db::statement delete_leaderboard_rows{"leaderboards.delete_leaderboard
 } // namespace
 
 std::vector<leaderboard_setting> list_leaderboard_settings(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only)
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids)
 {
     std::vector<leaderboard_setting> out;
-    for (const auto& c : site::course_titles(tx, only)) {
+    for (const auto& c : site::course_titles(tx, course_ids)) {
         const auto found = tx.exec(count_ranked, c.course_id);
         out.push_back({c.course_id, c.title, !found.empty(),
             found.empty() ? 0 : db::get<std::int64_t>(found[0], "ranked_student_count")});
@@ -72,29 +72,29 @@ leaderboard_setting set_leaderboard_enabled(db::transaction& tx, const site::act
     const site::staff_rights& rights, std::int64_t course_id, bool is_enabled)
 {
     site::require_can_edit(rights, course_id, "course_id");
-    const std::vector only{course_id};
-    if (site::course_titles(tx, only).empty())
+    const std::vector course_ids{course_id};
+    if (site::course_titles(tx, course_ids).empty())
         throw site::request_error(
             site::error_kind::not_found, site::slug::course_not_found, "Course not found.", "course_id");
     if (tx.exec(is_enabled ? insert_ranked_course : delete_ranked_course, course_id).affected_rows() > 0)
         site::write_audit(tx, "rewards", by, "leaderboards.switch", "course/" + std::to_string(course_id),
             {{"is_enabled", !is_enabled}}, {{"is_enabled", is_enabled}});
-    return list_leaderboard_settings(tx, only).at(0);
+    return list_leaderboard_settings(tx, course_ids).at(0);
 }
 
 std::vector<student_rank> list_student_ranks(db::transaction& tx, const base::uuid& user_id)
 {
     std::vector<student_rank> out;
     for (const auto& row : tx.exec(select_own_points, user_id)) {
-        student_rank one{db::get<std::int64_t>(row, "course_id"), db::get<std::string>(row, "title"),
+        student_rank rank{db::get<std::int64_t>(row, "course_id"), db::get<std::string>(row, "title"),
             db::get<int>(row, "points"), db::get<int>(row, "month_points"), db::get<bool>(row, "is_hidden")};
-        one.medals = db::get<std::vector<std::string>>(row, "medals");
-        one.nearby_ranks = db::read_all<leaderboard_row>(
-            tx.exec(select_nearby_ranks, one.course_id, db::get<std::int64_t>(row, "stepik_user_id")));
-        for (const auto& line : one.nearby_ranks)
+        rank.medals = db::get<std::vector<std::string>>(row, "medals");
+        rank.nearby_ranks = db::read_all<leaderboard_row>(
+            tx.exec(select_nearby_ranks, rank.course_id, db::get<std::int64_t>(row, "stepik_user_id")));
+        for (const auto& line : rank.nearby_ranks)
             if (line.is_me)
-                one.rank = line.rank;
-        out.push_back(std::move(one));
+                rank.rank = line.rank;
+        out.push_back(std::move(rank));
     }
     return out;
 }

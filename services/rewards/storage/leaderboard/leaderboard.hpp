@@ -26,9 +26,9 @@ struct leaderboard_setting
 };
 BOOST_DESCRIBE_STRUCT(leaderboard_setting, (), (course_id, title, is_enabled, ranked_student_count))
 
-// One for each course of `only` (nullopt: all courses), by title.
+// One for each course of `course_ids` (nullopt: all courses), by title.
 std::vector<leaderboard_setting> list_leaderboard_settings(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only);
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids);
 
 // Idempotent. Throws request_error for a course that does not exist, or that `permissions` does not change.
 leaderboard_setting set_leaderboard_enabled(db::transaction& tx, const site::actor& by,

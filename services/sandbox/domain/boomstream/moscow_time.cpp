@@ -32,14 +32,14 @@ std::optional<std::optional<base::time_point>> parse_moscow_time(
 {
     if (text.empty() || text == "0000-00-00 00:00:00" || text == "0000-00-00")
         return std::optional<base::time_point>{};
-    std::string whole(text);
-    if (whole.size() == 10)
-        whole.append(" ").append(time_of_day);
-    if (whole.size() != 19 || whole[4] != '-' || whole[7] != '-' || whole[10] != ' ' || whole[13] != ':' ||
-        whole[16] != ':')
+    std::string timestamp(text);
+    if (timestamp.size() == 10)
+        timestamp.append(" ").append(time_of_day);
+    if (timestamp.size() != 19 || timestamp[4] != '-' || timestamp[7] != '-' || timestamp[10] != ' ' ||
+        timestamp[13] != ':' || timestamp[16] != ':')
         return std::nullopt;
-    const auto part = [&](std::size_t at, std::size_t length) {
-        return to_integer(std::string_view(whole).substr(at, length));
+    const auto part = [&](std::size_t offset, std::size_t length) {
+        return to_integer(std::string_view(timestamp).substr(offset, length));
     };
     const auto year = part(0, 4), month = part(5, 2), day = part(8, 2);
     const auto hour = part(11, 2), minute = part(14, 2), second = part(17, 2);

@@ -50,11 +50,11 @@ std::error_code make_error_code(ppv_errc code) noexcept
 std::string without_hyphens(std::string_view code)
 {
     const auto is_digit = [](char c) { return std::isdigit(static_cast<unsigned char>(c)) != 0; };
-    bool spelled = code.size() == 11 && code[3] == '-' && code[7] == '-';
-    for (std::size_t i = 0; spelled && i < code.size(); ++i)
-        spelled = i == 3 || i == 7 || is_digit(code[i]);
+    bool has_hyphens = code.size() == 11 && code[3] == '-' && code[7] == '-';
+    for (std::size_t i = 0; has_hyphens && i < code.size(); ++i)
+        has_hyphens = i == 3 || i == 7 || is_digit(code[i]);
     std::string out(code);
-    if (spelled)
+    if (has_hyphens)
         std::erase(out, '-');
     return out;
 }
@@ -121,11 +121,11 @@ void project::remove_media(const std::string& code)
 
 subscription& project::add_subscription(subscription subscription)
 {
-    if (auto* const known = find_mutable_subscription(subscription.code)) {
-        subscription.buyers = std::move(known->buyers);
-        subscription.by_hash = std::move(known->by_hash);
-        *known = std::move(subscription);
-        return *known;
+    if (auto* const existing = find_mutable_subscription(subscription.code)) {
+        subscription.buyers = std::move(existing->buyers);
+        subscription.by_hash = std::move(existing->by_hash);
+        *existing = std::move(subscription);
+        return *existing;
     }
     return subscriptions_.emplace_back(std::move(subscription));
 }
@@ -172,10 +172,10 @@ base::result<project::added> project::add_buyer(const buyer_request& request, ba
     if (subscription->period_days)
         end = now + std::chrono::days(*subscription->period_days);
     if (request.access_expire) {
-        const auto asked = parse_moscow_time(*request.access_expire, "23:59:59");
-        if (!asked)
+        const auto requested_expiry = parse_moscow_time(*request.access_expire, "23:59:59");
+        if (!requested_expiry)
             return base::fail(ppv_errc::bad_value, "access_expire");
-        end = *asked;
+        end = *requested_expiry;
     }
 
     auto hash = request.hash;
@@ -253,10 +253,10 @@ base::result<const buyer*> project::update_buyer(const buyer_request& request, b
     if (updated == nullptr)
         return base::fail(ppv_errc::unknown_buyer, "");
     if (request.access_expire) {
-        const auto asked = parse_moscow_time(*request.access_expire, "23:59:59");
-        if (!asked)
+        const auto requested_expiry = parse_moscow_time(*request.access_expire, "23:59:59");
+        if (!requested_expiry)
             return base::fail(ppv_errc::bad_value, "access_expire");
-        updated->expires_at = *asked;
+        updated->expires_at = *requested_expiry;
     }
     if (request.activation)
         updated->recovery = *request.activation;
@@ -307,13 +307,13 @@ playback_result project::check_playback(
             best = playback_result::not_started;
             continue;
         }
-        const bool known =
+        const bool is_known_device =
             device.empty() || std::ranges::find(buyer->devices, device) != buyer->devices.end();
-        if (!known && buyer->recovery <= 0) {
+        if (!is_known_device && buyer->recovery <= 0) {
             best = playback_result::no_activation;
             continue;
         }
-        if (!known && spend) {
+        if (!is_known_device && spend) {
             buyer->devices.emplace_back(device);
             --buyer->recovery;
         }

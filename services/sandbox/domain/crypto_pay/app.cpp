@@ -32,10 +32,10 @@ std::span<const rate> fiats()
     return fiat_rates;
 }
 
-std::optional<std::int64_t> usd_rate_of(std::span<const rate> among, std::string_view code)
+std::optional<std::int64_t> usd_rate_of(std::span<const rate> rates, std::string_view code)
 {
-    const auto at = std::ranges::find(among, code, &rate::code);
-    return at == among.end() ? std::nullopt : std::optional(at->usd_cents);
+    const auto at = std::ranges::find(rates, code, &rate::code);
+    return at == rates.end() ? std::nullopt : std::optional(at->usd_cents);
 }
 
 void crypto_pay_app::reset()
@@ -53,8 +53,8 @@ app& crypto_pay_app::add_app(std::string token, std::string name)
     app.id = to_integer(std::string_view(token).substr(0, token.find(':'))).value_or(0);
     app.token = std::move(token);
     app.name = std::move(name);
-    for (const auto& known : asset_rates)
-        app.coins[std::string(known.code)] = 1'000 * coin;
+    for (const auto& asset : asset_rates)
+        app.coins[std::string(asset.code)] = 1'000 * coin;
     return apps[app.id] = std::move(app);
 }
 
@@ -102,13 +102,13 @@ const transfer& crypto_pay_app::create_transfer(app& from, transfer transfer)
     constexpr std::int64_t min_value = 100, max_value = 2'500'000; // cents
     if (!from.may_transfer)
         throw api_error(403, "METHOD_DISABLED");
-    for (const auto& known : transfers_)
-        if (known.app == from.id && known.spend_id == transfer.spend_id)
+    for (const auto& existing : transfers_)
+        if (existing.app == from.id && existing.spend_id == transfer.spend_id)
             throw api_error(400, "SPEND_ID_ALREADY_USED");
-    const auto worth = usd_rate_of(asset_rates, transfer.asset);
-    if (!worth)
+    const auto usd_rate = usd_rate_of(asset_rates, transfer.asset);
+    if (!usd_rate)
         throw api_error(400, "ASSET_INVALID");
-    const auto cents = multiply_divide(transfer.amount, *worth / 100, coin);
+    const auto cents = multiply_divide(transfer.amount, *usd_rate / 100, coin);
     if (cents < min_value)
         throw api_error(400, "AMOUNT_TOO_SMALL");
     if (cents > max_value)

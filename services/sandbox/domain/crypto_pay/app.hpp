@@ -35,7 +35,7 @@ struct rate
 };
 std::span<const rate> assets();
 std::span<const rate> fiats();
-std::optional<std::int64_t> usd_rate_of(std::span<const rate> among, std::string_view code);
+std::optional<std::int64_t> usd_rate_of(std::span<const rate> rates, std::string_view code);
 
 struct app
 {

@@ -10,10 +10,10 @@ namespace coursegate::sandbox::model {
 
 inline constexpr const char* known_key = "sandbox-model-key-known-to-everyone";
 
-// Used once, by the first request whose body holds `when`.
+// Used once, by the first request whose body holds `trigger`.
 struct scripted_response
 {
-    std::string when;
+    std::string trigger;
     std::optional<std::string> text; // nullopt: the usual post; for an image: its bytes in base64
     std::string ending;              // empty, "cut" or "refusal"
     std::string error;               // empty, "rate_limit", "overloaded", "no_quota" or "bad_request"

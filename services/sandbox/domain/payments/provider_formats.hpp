@@ -21,14 +21,15 @@ constexpr int coin_digits = 9; // of every asset at Crypto Pay
 inline std::optional<std::int64_t> parse_decimal(std::string_view text, int digits)
 {
     const auto point = text.find('.');
-    const auto whole = text.substr(0, point);
+    const auto integer_part = text.substr(0, point);
     const auto rest = point == std::string_view::npos ? std::string_view() : text.substr(point + 1);
-    const bool is_short = rest.size() <= static_cast<std::size_t>(digits) && whole.size() + rest.size() <= 17;
-    if (whole.empty() || !is_short || (point != std::string_view::npos && rest.empty()) ||
+    const bool is_short =
+        rest.size() <= static_cast<std::size_t>(digits) && integer_part.size() + rest.size() <= 17;
+    if (integer_part.empty() || !is_short || (point != std::string_view::npos && rest.empty()) ||
         text.find_first_not_of("0123456789.") != std::string_view::npos ||
         rest.find('.') != std::string_view::npos)
         return std::nullopt;
-    std::string parts(whole);
+    std::string parts(integer_part);
     parts += rest;
     parts.append(static_cast<std::size_t>(digits) - rest.size(), '0');
     const auto value = to_integer(parts);
@@ -40,10 +41,10 @@ inline std::optional<std::int64_t> parse_decimal(std::string_view text, int digi
 inline std::string format_decimal(std::int64_t parts, int digits)
 {
     auto out = std::to_string(parts);
-    const auto behind = static_cast<std::size_t>(digits);
-    if (out.size() <= behind)
-        out.insert(0, behind + 1 - out.size(), '0');
-    return out.insert(out.size() - behind, ".");
+    const auto fraction_digits = static_cast<std::size_t>(digits);
+    if (out.size() <= fraction_digits)
+        out.insert(0, fraction_digits + 1 - out.size(), '0');
+    return out.insert(out.size() - fraction_digits, ".");
 }
 
 // "12.5"

@@ -38,13 +38,13 @@ constexpr std::string_view sample_key = "sandbox-key";
 constexpr std::int64_t recorded_user = 900'000'101;
 
 // The codes and names of a project's two single subscriptions with all videos: for students and for visitors.
-std::vector<std::pair<std::string, std::string>> course_wide_subscriptions(const school& of, int series)
+std::vector<std::pair<std::string, std::string>> course_wide_subscriptions(const school& school, int series)
 {
     const auto number = (series < 10 ? "0" : "") + std::to_string(series);
     return {{series == 0 ? "SBXVIDEO" : "SBXVID" + number,
-                of.localized("Course videos", "Видео курса", "Відео курсу")},
+                school.localized("Course videos", "Видео курса", "Відео курсу")},
         {series == 0 ? "SBXVISIT" : "SBXVIS" + number,
-            of.localized("Free lessons", "Бесплатные уроки", "Безкоштовні уроки")}};
+            school.localized("Free lessons", "Бесплатные уроки", "Безкоштовні уроки")}};
 }
 
 } // namespace
@@ -93,13 +93,13 @@ void world::reset()
     webhook_log.clear();
     model = {};
 
-    for (const auto& who : school.people)
-        add_person(who.id, who.first_name, who.last_name, who.email);
+    for (const auto& person : school.people)
+        add_person(person.id, person.first_name, person.last_name, person.email);
     for (const auto& listed : school.courses) {
         add_classroom(listed.course, listed.project_key);
-        auto& own = *find_project(listed.project_key);
-        while (!listed.has_subscriptions && !own.subscriptions().empty())
-            static_cast<void>(own.remove_subscription(std::string(own.subscriptions().front().code)));
+        auto& project = *find_project(listed.project_key);
+        while (!listed.has_subscriptions && !project.subscriptions().empty())
+            static_cast<void>(project.remove_subscription(std::string(project.subscriptions().front().code)));
     }
     if (classrooms_.empty()) {
         auto& entry = add_classroom(course::parse(data_.course), std::string(sample_key));
@@ -179,10 +179,10 @@ const enrollment& world::add_student(classroom& classroom, const student_request
 {
     const auto id = request.user ? *request.user : next_student_;
     next_student_ = std::max(next_student_, id + 1);
-    const auto* who = find_person(id);
-    if (who == nullptr) {
+    const auto* person = find_person(id);
+    if (person == nullptr) {
         const auto name_index = static_cast<std::size_t>(id);
-        who = &add_person(id,
+        person = &add_person(id,
             request.first_name.empty() ? school.first_names[name_index % school.first_names.size()]
                                        : request.first_name,
             request.last_name.empty() ? school.last_names[name_index % school.last_names.size()]
@@ -191,11 +191,11 @@ const enrollment& world::add_student(classroom& classroom, const student_request
     }
     gradebook::enrol_options options;
     options.is_teacher = request.is_teacher;
-    options.klass = request.klass;
+    options.class_id = request.class_id;
     options.joined_at = request.joined_at.value_or(now());
     options.viewed_at = request.viewed ? std::optional(now()) : request.viewed_at;
     options.passed_lessons = request.passed_lessons;
-    return classroom.grades.enrol(*who, options);
+    return classroom.grades.enrol(*person, options);
 }
 
 base::result<gradebook::pass_result> world::pass_lesson(
@@ -260,9 +260,9 @@ std::optional<std::int64_t> world::redeem_refresh_token(const std::string& text,
 
 void world::revoke_tokens(std::int64_t account)
 {
-    const auto is_theirs = [&](const auto& entry) { return entry.second.account == account; };
-    std::erase_if(tokens_, is_theirs);
-    std::erase_if(refresh_tokens_, is_theirs);
+    const auto is_of_account = [&](const auto& entry) { return entry.second.account == account; };
+    std::erase_if(tokens_, is_of_account);
+    std::erase_if(refresh_tokens_, is_of_account);
 }
 
 std::string world::issue_auth_code(
@@ -280,14 +280,14 @@ std::optional<std::int64_t> world::redeem_auth_code(std::string_view code, const
     const auto at = codes_.find(std::string(code));
     if (at == codes_.end())
         return std::nullopt;
-    const auto given = std::move(at->second);
+    const auto grant = std::move(at->second);
     codes_.erase(at);
-    if (given.client_id != client.client_id || given.redirect_uri != redirect_uri ||
-        given.expires_at <= now())
+    if (grant.client_id != client.client_id || grant.redirect_uri != redirect_uri ||
+        grant.expires_at <= now())
         return std::nullopt;
-    if (!given.challenge.empty() && given.challenge != base::to_base64url(base::sha256(verifier)))
+    if (!grant.challenge.empty() && grant.challenge != base::to_base64url(base::sha256(verifier)))
         return std::nullopt;
-    return given.account;
+    return grant.account;
 }
 
 std::optional<std::int64_t> world::account_of_token(std::string_view text) const
@@ -302,17 +302,17 @@ const telegram::account* world::find_telegram_account(std::int64_t id)
 {
     if (const auto* const known = messenger.find_account(id))
         return known;
-    const auto* const who = find_person(id - telegram_offset);
-    if (who == nullptr)
+    const auto* const person = find_person(id - telegram_offset);
+    if (person == nullptr)
         return nullptr;
     constexpr std::int64_t any_phone = 79'900'000'000;
     telegram::account account;
     account.id = id;
-    account.first_name = who->first_name;
-    account.last_name = who->last_name;
-    account.username = "student_" + std::to_string(who->id);
+    account.first_name = person->first_name;
+    account.last_name = person->last_name;
+    account.username = "student_" + std::to_string(person->id);
     account.language = school.language;
-    account.phone = std::to_string(any_phone + who->id % 100'000'000);
+    account.phone = std::to_string(any_phone + person->id % 100'000'000);
     return &messenger.add_account(std::move(account));
 }
 

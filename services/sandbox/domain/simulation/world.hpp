@@ -109,7 +109,7 @@ public:
         std::optional<std::int64_t> user;         // empty: the next from 900001001
         std::string first_name, last_name, email; // empty: invented from the id
         bool is_teacher = false;
-        std::int64_t klass = 0;
+        std::int64_t class_id = 0;
         int passed_lessons = 0;
         bool viewed = false; // opened the course at least once
         std::optional<base::time_point> joined_at, viewed_at;

@@ -68,28 +68,28 @@ course course::parse(std::string_view text)
         if (line.empty() || line.front() == '#')
             continue;
         const auto cells = split(line, '\t');
-        const auto want = [&](std::size_t count) {
+        const auto require_cells = [&](std::size_t count) {
             if (cells.size() != count)
                 throw std::invalid_argument("course data: " + std::string(line));
         };
         if (cells[0] == "course") {
-            want(5);
+            require_cells(5);
             out.id = parse_integer(cells[1], line);
             out.owner = parse_integer(cells[2], line);
             out.learners_group = parse_integer(cells[3], line);
             out.title = cells[4];
         }
         else if (cells[0] == "section") {
-            want(3);
+            require_cells(3);
             out.sections_.push_back({parse_integer(cells[1], line), std::string(cells[2]), {}});
         }
         else if (cells[0] == "lesson" && !out.sections_.empty()) {
-            want(4);
+            require_cells(4);
             out.sections_.back().lessons.push_back(
                 {parse_integer(cells[1], line), parse_integer(cells[2], line), std::string(cells[3]), {}});
         }
         else if (cells[0] == "step" && !out.sections_.empty() && !out.sections_.back().lessons.empty()) {
-            want(6);
+            require_cells(6);
             step step;
             step.id = parse_integer(cells[1], line);
             step.position = static_cast<int>(parse_integer(cells[2], line));
@@ -186,10 +186,10 @@ base::result<std::int64_t> course::insert_step(
 base::result<std::int64_t> course::add_lesson(
     id_source& ids, std::int64_t section_id, int position, std::string lesson_title, int steps)
 {
-    auto* const to = find_section(section_id);
-    if (to == nullptr)
+    auto* const destination = find_section(section_id);
+    if (destination == nullptr)
         return base::fail(course_errc::unknown_section, "section " + std::to_string(section_id));
-    if (position < 1 || position > static_cast<int>(to->lessons.size()) + 1)
+    if (position < 1 || position > static_cast<int>(destination->lessons.size()) + 1)
         return base::fail(course_errc::unknown_position, "position " + std::to_string(position));
     lesson lesson;
     lesson.id = ids.next();
@@ -207,21 +207,21 @@ base::result<std::int64_t> course::add_lesson(
     }
     renumber_steps(lesson);
     const auto id_given = lesson.id;
-    to->lessons.insert(to->lessons.begin() + (position - 1), std::move(lesson));
+    destination->lessons.insert(destination->lessons.begin() + (position - 1), std::move(lesson));
     ++revision_;
     return id_given;
 }
 
 base::result<void> course::move_lesson(std::int64_t lesson_id, std::int64_t section_id, int position)
 {
-    auto* const to = find_section(section_id);
-    if (to == nullptr)
+    auto* const destination = find_section(section_id);
+    if (destination == nullptr)
         return base::fail(course_errc::unknown_section, "section " + std::to_string(section_id));
     if (find_mutable_lesson(lesson_id) == nullptr)
         return base::fail(course_errc::unknown_lesson, "lesson " + std::to_string(lesson_id));
-    const bool is_there =
-        std::ranges::any_of(to->lessons, [&](const lesson& lesson) { return lesson.id == lesson_id; });
-    if (position < 1 || position > static_cast<int>(to->lessons.size()) + (is_there ? 0 : 1))
+    const bool is_same_section = std::ranges::any_of(
+        destination->lessons, [&](const lesson& lesson) { return lesson.id == lesson_id; });
+    if (position < 1 || position > static_cast<int>(destination->lessons.size()) + (is_same_section ? 0 : 1))
         return base::fail(course_errc::unknown_position, "position " + std::to_string(position));
     for (auto& from : sections_) {
         const auto at = std::ranges::find(from.lessons, lesson_id, &lesson::id);
@@ -229,7 +229,7 @@ base::result<void> course::move_lesson(std::int64_t lesson_id, std::int64_t sect
             continue;
         lesson lesson = std::move(*at);
         from.lessons.erase(at);
-        to->lessons.insert(to->lessons.begin() + (position - 1), std::move(lesson));
+        destination->lessons.insert(destination->lessons.begin() + (position - 1), std::move(lesson));
         break;
     }
     ++revision_;
@@ -238,20 +238,21 @@ base::result<void> course::move_lesson(std::int64_t lesson_id, std::int64_t sect
 
 base::result<void> course::enable_step(std::int64_t step_id, bool is_enabled)
 {
-    const auto* const of = find_step(step_id).lesson;
-    if (of == nullptr)
+    const auto* const parent_lesson = find_step(step_id).lesson;
+    if (parent_lesson == nullptr)
         return base::fail(course_errc::unknown_step, "step " + std::to_string(step_id));
-    std::ranges::find(find_mutable_lesson(of->id)->steps, step_id, &step::id)->is_enabled = is_enabled;
+    std::ranges::find(find_mutable_lesson(parent_lesson->id)->steps, step_id, &step::id)->is_enabled =
+        is_enabled;
     return {};
 }
 
 base::result<void> course::configure_step(
     std::int64_t step_id, std::optional<bool> review, std::optional<int> max_submissions)
 {
-    const auto* const of = find_step(step_id).lesson;
-    if (of == nullptr)
+    const auto* const parent_lesson = find_step(step_id).lesson;
+    if (parent_lesson == nullptr)
         return base::fail(course_errc::unknown_step, "step " + std::to_string(step_id));
-    auto& task = *std::ranges::find(find_mutable_lesson(of->id)->steps, step_id, &step::id);
+    auto& task = *std::ranges::find(find_mutable_lesson(parent_lesson->id)->steps, step_id, &step::id);
     task.review = review.value_or(task.review);
     task.max_submissions = max_submissions.value_or(task.max_submissions);
     ++revision_;
@@ -281,8 +282,9 @@ base::result<void> course::remove_step(std::int64_t step_id, bool stays_in_grade
             ++revision_;
             return {};
         }
-    const auto is_it = [&](const leftover& one) { return one.step.id == step_id; };
-    if (stays_in_grades ? std::ranges::none_of(leftovers_, is_it) : std::erase_if(leftovers_, is_it) == 0)
+    const auto is_same_step = [&](const leftover& entry) { return entry.step.id == step_id; };
+    if (stays_in_grades ? std::ranges::none_of(leftovers_, is_same_step)
+                        : std::erase_if(leftovers_, is_same_step) == 0)
         return base::fail(course_errc::unknown_step, "step " + std::to_string(step_id));
     ++revision_;
     return {};

@@ -55,17 +55,17 @@ struct enrollment
     std::int64_t row_id = 0;
     std::int64_t member_id = 0;
     const sandbox::person* person = nullptr;
-    std::int64_t klass = 0; // 0: in no class
+    std::int64_t class_id = 0; // 0: in no class
     bool is_teacher = false;
     bool has_left = false; // refunded or left the course: has no row until they come back
     bool on_pages = true;  // false: no page lists the row, but a query for the user finds it
     base::time_point joined_at{};
     std::optional<base::time_point> viewed_at; // empty: never opened the course, the row has no results
     slot_set passed;                           // what the student did
-    slot_set shown;                            // the passes that the grades show
+    slot_set revealed;                         // the passes that the grades show
     std::vector<attempt> attempts;             // by slot
-    int score = 0;                             // the score of `shown`
-    std::vector<std::size_t> unserved;         // indices of passes() that no grades response has shown yet
+    int score = 0;                             // the score of `revealed`
+    std::vector<std::size_t> unserved_passes;  // indices of passes() that no grades response has shown yet
 
     const attempt* find_attempt(int slot) const
     {

@@ -13,9 +13,9 @@ namespace {
 void append_time(std::string& out, base::time_point time)
 {
     const auto text = base::to_iso8601(time); // six digits of fraction
-    const bool whole = (time.time_since_epoch() % std::chrono::seconds(1)).count() == 0;
+    const bool is_whole_second = (time.time_since_epoch() % std::chrono::seconds(1)).count() == 0;
     out += '"';
-    out.append(text, 0, whole ? 19 : 23);
+    out.append(text, 0, is_whole_second ? 19 : 23);
     out += "Z\"";
 }
 
@@ -82,8 +82,8 @@ void grade_rows::rebuild_layout() const
     blocks_.clear();
     // Leftovers get positions after the current steps, so that each key is unique in a row.
     std::map<std::int64_t, std::vector<step>> leftovers;
-    for (const auto& one : course_.leftovers())
-        leftovers[one.lesson_id].push_back(one.step);
+    for (const auto& leftover : course_.leftovers())
+        leftovers[leftover.lesson_id].push_back(leftover.step);
     for (const auto& s : course_.sections()) {
         std::vector<const lesson*> lessons;
         for (const auto& l : s.lessons)
@@ -127,11 +127,11 @@ void grade_rows::append_row_json(std::string& out, const enrollment& student) co
                 out += ',';
             first = false;
             if (student.attempts.empty()) {
-                std::size_t passed_here = 0;
+                std::size_t passed_in_block = 0;
                 for (const auto& p : block.fragments)
-                    passed_here += student.shown.test(p.slot) ? 1 : 0;
-                if (passed_here == 0 || passed_here == block.fragments.size()) {
-                    out += passed_here == 0 ? block.untouched : block.all_passed;
+                    passed_in_block += student.revealed.test(p.slot) ? 1 : 0;
+                if (passed_in_block == 0 || passed_in_block == block.fragments.size()) {
+                    out += passed_in_block == 0 ? block.untouched : block.all_passed;
                     continue;
                 }
             }
@@ -140,15 +140,15 @@ void grade_rows::append_row_json(std::string& out, const enrollment& student) co
                 if (!first_fragment)
                     out += ',';
                 first_fragment = false;
-                const bool is_passed = student.shown.test(fragment.slot);
-                const auto* const tried = student.find_attempt(fragment.slot);
-                if (tried == nullptr)
+                const bool is_passed = student.revealed.test(fragment.slot);
+                const auto* const attempt = student.find_attempt(fragment.slot);
+                if (attempt == nullptr)
                     out += is_passed ? fragment.passed : fragment.untouched;
-                else if (is_passed || tried->is_sent_for_review)
-                    out += render_step(fragment, is_passed, *tried);
+                else if (is_passed || attempt->is_sent_for_review)
+                    out += render_step(fragment, is_passed, *attempt);
                 else // not shown as passed yet: the successful try is not counted either
                     out += render_step(fragment, false,
-                        {.total = tried->first_success != 0 ? tried->first_success - 1 : tried->total});
+                        {.total = attempt->first_success != 0 ? attempt->first_success - 1 : attempt->total});
             }
         }
     }

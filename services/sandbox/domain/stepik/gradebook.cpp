@@ -51,8 +51,8 @@ base::error cannot_submit_error(const step& task)
 
 bool is_sent_for_review(const enrollment& student, const step& task)
 {
-    const auto* const tried = student.find_attempt(task.slot);
-    return tried != nullptr && tried->is_sent_for_review;
+    const auto* const attempt = student.find_attempt(task.slot);
+    return attempt != nullptr && attempt->is_sent_for_review;
 }
 
 base::time_point whole_milliseconds(base::time_point time)
@@ -94,7 +94,7 @@ enrollment& gradebook::enrol(const person& person, const enrol_options& options)
     student.row_id = first_row_id + static_cast<std::int64_t>(row);
     student.member_id = first_member_id + static_cast<std::int64_t>(row);
     student.person = &person;
-    student.klass = options.klass;
+    student.class_id = options.class_id;
     student.is_teacher = options.is_teacher;
     student.joined_at = whole_milliseconds(options.joined_at);
     if (options.viewed_at)
@@ -215,9 +215,9 @@ attempt& gradebook::attempt_of(enrollment& student, int slot)
 void gradebook::reveal_pass(std::size_t row, int slot, int worth)
 {
     auto& student = enrollments_[row];
-    if (student.shown.test(slot))
+    if (student.revealed.test(slot))
         return;
-    student.shown.set(slot);
+    student.revealed.set(slot);
     student.score += worth;
     if (passed_by_.size() <= static_cast<std::size_t>(slot))
         passed_by_.resize(static_cast<std::size_t>(std::max(course_.slots(), slot + 1)));
@@ -238,9 +238,9 @@ base::result<const step*> gradebook::gradable_step(std::int64_t step_id) const
 
 bool gradebook::can_submit(const enrollment& student, const step& task, base::time_point now) const
 {
-    const auto* const tried = student.find_attempt(task.slot);
+    const auto* const attempt = student.find_attempt(task.slot);
     const bool has_attempts =
-        task.max_submissions == 0 || tried == nullptr || tried->total < task.max_submissions;
+        task.max_submissions == 0 || attempt == nullptr || attempt->total < task.max_submissions;
     return has_attempts && !is_sent_for_review(student, task) &&
            course_.find_step(task.id).section->dates.is_active(now);
 }
@@ -280,14 +280,14 @@ base::result<gradebook::pass_result> gradebook::record_passed_steps(std::size_t 
         return out;
     for (const auto& section : course_.sections()) {
         for (const auto& lesson : section.lessons) {
-            const bool touched = std::ranges::any_of(steps, [&](const step* step) {
+            const bool is_attempted = std::ranges::any_of(steps, [&](const step* step) {
                 return step >= lesson.steps.data() && step < lesson.steps.data() + lesson.steps.size();
             });
-            const auto p = touched ? lesson_progress(student, lesson) : progress{};
-            if (!touched || p.passed < p.total)
+            const auto p = is_attempted ? lesson_progress(student, lesson) : progress{};
+            if (!is_attempted || p.passed < p.total)
                 continue;
             out.lessons.push_back(lesson.id);
-            student.unserved.push_back(passes_.size());
+            student.unserved_passes.push_back(passes_.size());
             passes_.push_back(
                 {student.person->id, lesson.id, now, now + std::max(staleness, base::duration{}), {}});
         }
@@ -401,7 +401,7 @@ bool gradebook::refresh_row(std::int64_t row_id, base::time_point now)
             ++change;
         }
     }
-    for (const auto i : at->unserved)
+    for (const auto i : at->unserved_passes)
         passes_[i].visible_at = std::min(passes_[i].visible_at, now);
     return true;
 }
@@ -409,17 +409,17 @@ bool gradebook::refresh_row(std::int64_t row_id, base::time_point now)
 grade_page gradebook::select_page(const grade_query& query) const
 {
     std::string filter =
-        std::to_string(query.user.value_or(0)) + "|" + std::to_string(query.klass.value_or(0)) + "|" +
+        std::to_string(query.user.value_or(0)) + "|" + std::to_string(query.class_id.value_or(0)) + "|" +
         (query.is_teacher ? (*query.is_teacher ? "1" : "0") : "-") +
         (query.include_unlisted ? "|all|" : "|") + std::to_string(query.shuffled_by.value_or(0)) + "|" +
         query.order + "|" + query.search;
     if (filter != selected_for_ || selected_at_ != changes_) {
         selected_.clear();
         const auto needle = base::to_lower(query.search);
-        const auto fits = [&](const enrollment& student) {
+        const auto matches_query = [&](const enrollment& student) {
             if (student.has_left || !(student.on_pages || query.user || query.include_unlisted))
                 return false;
-            if (query.klass && student.klass != *query.klass)
+            if (query.class_id && student.class_id != *query.class_id)
                 return false;
             if (query.is_teacher && student.is_teacher != *query.is_teacher)
                 return false;
@@ -430,12 +430,12 @@ grade_page gradebook::select_page(const grade_query& query) const
         };
         if (query.user) {
             const auto at = by_user_.find(*query.user);
-            if (at != by_user_.end() && fits(enrollments_[at->second]))
+            if (at != by_user_.end() && matches_query(enrollments_[at->second]))
                 selected_.push_back(at->second);
         }
         else {
             for (std::size_t i = 0; i < enrollments_.size(); ++i)
-                if (fits(enrollments_[i]))
+                if (matches_query(enrollments_[i]))
                     selected_.push_back(i);
         }
         if (query.shuffled_by) {
@@ -447,12 +447,12 @@ grade_page gradebook::select_page(const grade_query& query) const
         // by id.
         auto keys = split(query.order, ',');
         for (auto key = keys.rbegin(); key != keys.rend(); ++key) {
-            const bool down = key->starts_with('-');
-            const auto name = down ? key->substr(1) : *key;
+            const bool is_descending = key->starts_with('-');
+            const auto name = is_descending ? key->substr(1) : *key;
             const auto by = [&](auto value) {
                 std::ranges::stable_sort(selected_, [&](std::size_t left, std::size_t right) {
-                    return down ? value(enrollments_[right]) < value(enrollments_[left])
-                                : value(enrollments_[left]) < value(enrollments_[right]);
+                    return is_descending ? value(enrollments_[right]) < value(enrollments_[left])
+                                         : value(enrollments_[left]) < value(enrollments_[right]);
                 });
             };
             if (name == "id")
@@ -480,7 +480,7 @@ void gradebook::append_row(
 {
     const auto& e = enrollments_[row];
     rows_.append_row_json(out, e);
-    for (const auto i : e.unserved)
+    for (const auto i : e.unserved_passes)
         if (passes_[i].visible_at <= now)
             served.push_back(i);
 }
@@ -492,7 +492,7 @@ void gradebook::mark_served(const std::vector<std::size_t>& served, base::time_p
         if (record.served_at)
             continue;
         record.served_at = now;
-        std::erase(enrollments_[by_user_.at(record.user)].unserved, i);
+        std::erase(enrollments_[by_user_.at(record.user)].unserved_passes, i);
     }
 }
 

@@ -50,7 +50,7 @@ struct submission
 
 struct grade_query
 {
-    std::optional<std::int64_t> user, klass;
+    std::optional<std::int64_t> user, class_id;
     std::optional<bool> is_teacher;
     std::string search; // part of the name or email, or a whole user id
     std::string order;  // "-score,-id": keys id, score, last_viewed; others are ignored
@@ -78,7 +78,7 @@ public:
     struct enrol_options
     {
         bool is_teacher = false;
-        std::int64_t klass = 0;
+        std::int64_t class_id = 0;
         base::time_point joined_at{};
         std::optional<base::time_point> viewed_at;
         int passed_lessons = 0; // of the course's gradable lessons, in course order; not listed in passes()

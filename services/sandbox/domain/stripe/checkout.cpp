@@ -91,17 +91,17 @@ bool stripe_checkout::pay_session(session& session)
     return true;
 }
 
-saved_card& stripe_checkout::require_card(const std::string& of_account, const std::string& id)
+saved_card& stripe_checkout::require_card(const std::string& account_id, const std::string& id)
 {
     const auto at = cards_.find(id);
-    if (at == cards_.end() || at->second.account != of_account)
+    if (at == cards_.end() || at->second.account != account_id)
         throw api_error(404, "resource_missing", "No such PaymentMethod: '" + id + "'", "payment_method");
     return at->second;
 }
 
-void stripe_checkout::detach_card(const std::string& of_account, const std::string& id)
+void stripe_checkout::detach_card(const std::string& account_id, const std::string& id)
 {
-    auto& card = require_card(of_account, id);
+    auto& card = require_card(account_id, id);
     if (card.customer.empty())
         throw api_error(400, "", "The payment method is not attached to a customer.");
     card.customer.clear();
@@ -221,18 +221,18 @@ reversal& stripe_checkout::open_or_close_dispute(session& session, reversal_stat
 }
 
 const cached_response* stripe_checkout::find_cached_response(
-    const std::string& of_account, const std::string& key) const
+    const std::string& account_id, const std::string& key) const
 {
-    const auto at = calls_.find({of_account, key});
+    const auto at = calls_.find({account_id, key});
     return at != calls_.end() && at->second.at + std::chrono::hours(24) > clock_.now() ? &at->second
                                                                                        : nullptr;
 }
 
 void stripe_checkout::cache_response(
-    const std::string& of_account, const std::string& key, cached_response response)
+    const std::string& account_id, const std::string& key, cached_response response)
 {
     response.at = clock_.now();
-    calls_[{of_account, key}] = std::move(response);
+    calls_[{account_id, key}] = std::move(response);
 }
 
 } // namespace coursegate::sandbox::stripe

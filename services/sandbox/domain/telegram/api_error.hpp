@@ -18,14 +18,14 @@ public:
     std::int64_t migrate_to = 0; // the supergroup that a group has become
 };
 
-inline api_error bad_request(const std::string& why)
+inline api_error bad_request(const std::string& description)
 {
-    return {400, "Bad Request: " + why};
+    return {400, "Bad Request: " + description};
 }
 
-inline api_error forbidden(const std::string& why)
+inline api_error forbidden(const std::string& description)
 {
-    return {403, "Forbidden: " + why};
+    return {403, "Forbidden: " + description};
 }
 
 inline api_error too_many_requests(int seconds)

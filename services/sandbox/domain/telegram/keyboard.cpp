@@ -32,12 +32,12 @@ void validate_markup(const inline_button& button, bool in_private_chat, bool all
 
 } // namespace
 
-void validate_markup(const markup& reply_markup, bool in_private_chat, bool allow_local, bool of_invoice)
+void validate_markup(const markup& reply_markup, bool in_private_chat, bool allow_local, bool is_invoice)
 {
     std::size_t buttons = 0;
     for (const auto& row : reply_markup.buttons)
         for (const auto& button : row) {
-            const bool may_pay = of_invoice && buttons == 0;
+            const bool may_pay = is_invoice && buttons == 0;
             if ((button.action == "pay") != may_pay)
                 throw bad_request("BUTTON_TYPE_INVALID");
             validate_markup(button, in_private_chat, allow_local);

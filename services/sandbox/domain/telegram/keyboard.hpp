@@ -41,6 +41,6 @@ struct markup
 
 // Throws api_error. Only an invoice may have a pay button, and that must be its first button.
 void validate_markup(
-    const markup& reply_markup, bool in_private_chat, bool allow_local, bool of_invoice = false);
+    const markup& reply_markup, bool in_private_chat, bool allow_local, bool is_invoice = false);
 
 } // namespace coursegate::sandbox::telegram

@@ -54,7 +54,7 @@ struct invoice
 // A payment or refund of an invoice.
 struct receipt
 {
-    std::shared_ptr<const telegram::invoice> of;
+    std::shared_ptr<const telegram::invoice> invoice;
     std::string charge; // the payment's id; its refund has the same
     bool is_refund = false;
     bool is_renewal = false;

@@ -132,39 +132,39 @@ chat& messenger::ensure_private_chat(const account& person, const bot& bot)
 }
 
 const message& messenger::send_user_message(
-    chat& in, const account& person, std::string text, std::int32_t reply_to)
+    chat& chat, const account& person, std::string text, std::int32_t reply_to)
 {
     message message;
     message.from = person.id;
     message.text.plain = std::move(text);
     message.text = prepare_message_text(std::move(message.text), false);
     message.reply_to = reply_to;
-    if (in.keyboard && in.keyboard->one_time)
-        in.keyboard.reset();
-    return add_message(in, nullptr, std::move(message));
+    if (chat.keyboard && chat.keyboard->one_time)
+        chat.keyboard.reset();
+    return add_message(chat, nullptr, std::move(message));
 }
 
-const message& messenger::share_contact(chat& in, const account& person)
+const message& messenger::share_contact(chat& chat, const account& person)
 {
     message message;
     message.from = person.id;
     message.contact = telegram::contact{person.phone, person.first_name, person.last_name, person.id};
-    if (in.keyboard && in.keyboard->one_time)
-        in.keyboard.reset();
-    return add_message(in, nullptr, std::move(message));
+    if (chat.keyboard && chat.keyboard->one_time)
+        chat.keyboard.reset();
+    return add_message(chat, nullptr, std::move(message));
 }
 
 const button_press& messenger::press_button(
-    chat& in, const account& person, const message& under, const std::string& data)
+    chat& chat, const account& person, const message& button_message, const std::string& data)
 {
     callback_query pressed;
     pressed.id = new_id();
     pressed.from = person.id;
-    pressed.under = under;
+    pressed.button_message = button_message;
     pressed.data = data;
-    pressed.chat_instance = in.instance;
+    pressed.chat_instance = chat.instance;
 
-    auto& bot = bots_.at(under.from);
+    auto& bot = bots_.at(button_message.from);
     auto& press = presses_[pressed.id];
     press.id = pressed.id;
     press.bot = bot.id;
@@ -173,54 +173,55 @@ const button_press& messenger::press_button(
     last_presses_[{person.id, bot.id}] = press.id;
 
     update update;
-    update.what = std::move(pressed);
+    update.payload = std::move(pressed);
     update.expires_at = now() + callback_update_ttl;
     enqueue_update(bot, std::move(update));
-    notify_chat_changed(in);
+    notify_chat_changed(chat);
     return press;
 }
 
-void messenger::set_blocked(chat& in, const account& person, bool is_blocked)
+void messenger::set_blocked(chat& chat, const account& person, bool is_blocked)
 {
-    set_member(in, in.members.begin()->first, {is_blocked ? member_status::kicked : member_status::member},
-        person.id);
+    set_member(chat, chat.members.begin()->first,
+        {is_blocked ? member_status::kicked : member_status::member}, person.id);
 }
 
-void messenger::erase_message(chat& in, std::int32_t message_id)
+void messenger::erase_message(chat& chat, std::int32_t message_id)
 {
-    std::erase_if(in.messages, [&](const message& message) { return message.id == message_id; });
-    notify_chat_changed(in);
+    std::erase_if(chat.messages, [&](const message& message) { return message.id == message_id; });
+    notify_chat_changed(chat);
 }
 
 // --- Internals ---
 
-message& messenger::add_message(chat& to, bot* sender, message message)
+message& messenger::add_message(chat& chat, bot* sender, message message)
 {
-    const bool is_private = to.kind == chat_kind::private_chat;
-    auto& last = is_private ? bots_.at(to.members.begin()->first).last_message : to.last_message;
+    const bool is_private = chat.kind == chat_kind::private_chat;
+    auto& last = is_private ? bots_.at(chat.members.begin()->first).last_message : chat.last_message;
     message.id = ++last;
-    message.chat = to.id;
+    message.chat = chat.id;
     message.at = now();
-    message.is_channel_post = to.kind == chat_kind::channel;
-    to.is_unstarted = to.is_unstarted && sender != nullptr;
-    auto& kept = to.messages.emplace_back(std::move(message));
+    message.is_channel_post = chat.kind == chat_kind::channel;
+    chat.is_unstarted = chat.is_unstarted && sender != nullptr;
+    auto& stored = chat.messages.emplace_back(std::move(message));
     if (sender == nullptr)
-        notify_bots(to, kept);
-    notify_chat_changed(to);
-    return kept;
+        notify_bots(chat, stored);
+    notify_chat_changed(chat);
+    return stored;
 }
 
-void messenger::notify_bots(chat& in, const message& message)
+void messenger::notify_bots(chat& chat, const message& message)
 {
     const bool is_service = message.new_member != 0 || message.migrate_to != 0 || message.migrate_from != 0 ||
                             !message.new_title.empty();
-    const auto* const original = message.reply_to == 0 ? nullptr : in.find_message(message.reply_to);
+    const auto* const original = message.reply_to == 0 ? nullptr : chat.find_message(message.reply_to);
     for (auto& [id, bot] : bots_) {
-        const auto is = member_of(in, id);
-        const bool hears = in.kind == chat_kind::private_chat || bot.reads_groups || is.is_administrator() ||
-                           is_service || is_command_for(message.text, accounts_.at(id)) ||
-                           (original != nullptr && original->from == id);
-        if (is.is_in_chat() && hears)
+        const auto membership = member_of(chat, id);
+        const bool receives_message = chat.kind == chat_kind::private_chat || bot.reads_groups ||
+                                      membership.is_administrator() || is_service ||
+                                      is_command_for(message.text, accounts_.at(id)) ||
+                                      (original != nullptr && original->from == id);
+        if (membership.is_in_chat() && receives_message)
             enqueue_update(bot, message);
     }
 }
@@ -235,12 +236,12 @@ void messenger::enqueue_update(bot& bot, update update)
         on_update(bot);
 }
 
-void messenger::enqueue_update(bot& bot, update::content what)
+void messenger::enqueue_update(bot& bot, update::content content)
 {
-    enqueue_update(bot, update{0, std::move(what), now() + message_update_ttl});
+    enqueue_update(bot, update{0, std::move(content), now() + message_update_ttl});
 }
 
-void messenger::enforce_rate_limit(bot& bot, const chat& to)
+void messenger::enforce_rate_limit(bot& bot, const chat& chat)
 {
     limit_settings limits;
     limits.per_second = settings_.telegram_per_second;
@@ -249,10 +250,10 @@ void messenger::enforce_rate_limit(bot& bot, const chat& to)
     limits.group_per_minute = settings_.telegram_group_per_minute;
     limits.time_scale = settings_.telegram_time_scale;
     const auto verdict =
-        limits_.try_acquire(bot.id, to.id, to.kind != chat_kind::private_chat, now(), limits);
+        limits_.try_acquire(bot.id, chat.id, chat.kind != chat_kind::private_chat, now(), limits);
     if (verdict.retry_after == 0)
         return;
-    record_in_ledger(bot_action::refused, bot, to.id, 0, "");
+    record_in_ledger(bot_action::refused, bot, chat.id, 0, "");
     ledger.back().retry_after = verdict.retry_after;
     ledger.back().is_early_retry = verdict.is_early_retry;
     throw too_many_requests(verdict.retry_after);
@@ -281,9 +282,9 @@ void messenger::notify_chat_changed(chat& chat)
 // A random int64 in a string, like Telegram's ids.
 std::string messenger::new_id()
 {
-    std::uint64_t any = 0;
-    std::memcpy(&any, base::random_bytes(sizeof any).data(), sizeof any);
-    return std::to_string(static_cast<std::int64_t>(any >> 1U));
+    std::uint64_t random_value = 0;
+    std::memcpy(&random_value, base::random_bytes(sizeof random_value).data(), sizeof random_value);
+    return std::to_string(static_cast<std::int64_t>(random_value >> 1U));
 }
 
 } // namespace coursegate::sandbox::telegram

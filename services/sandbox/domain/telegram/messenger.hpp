@@ -39,8 +39,8 @@ struct menu_button
 
 struct star_transaction
 {
-    telegram::receipt what;  // empty for a gift
-    std::int64_t person = 0; // or a gift's channel
+    telegram::receipt receipt; // empty for a gift
+    std::int64_t person = 0;   // or a gift's channel
     base::time_point at{};
     std::shared_ptr<const bought_gift> gift{};
 };
@@ -71,7 +71,7 @@ struct bot
 
     // by (scope, language) and by (field, language); a language may be empty
     std::map<std::pair<std::string, std::string>, std::vector<command>> commands;
-    std::map<std::pair<std::string, std::string>, std::string> about;
+    std::map<std::pair<std::string, std::string>, std::string> profile_texts;
     std::map<std::int64_t, menu_button> menu_buttons; // by chat; 0: the default
     std::int64_t changes = 0; // counts profile changes, for pages that show the profile
 
@@ -177,34 +177,34 @@ public:
     chat* find_group(const std::string& name);       // "@name", or the id
     chat* find_chat_by_link(const std::string& url); // an invite link, or https://t.me/<name>
     member member_of(
-        const chat& chat, std::int64_t who) const; // `left` for non-members and after a ban's end
+        const chat& chat, std::int64_t user_id) const; // `left` for non-members and after a ban's end
     const std::map<std::int64_t, chat>& groups() const { return groups_; }
 
     // --- User actions ---
     chat& ensure_private_chat(const account& person, const bot& bot); // creates the chat if needed
     const message& send_user_message(
-        chat& in, const account& person, std::string text, std::int32_t reply_to = 0);
-    const message& share_contact(chat& in, const account& person);
+        chat& chat, const account& person, std::string text, std::int32_t reply_to = 0);
+    const message& share_contact(chat& chat, const account& person);
     const button_press& press_button(
-        chat& in, const account& person, const message& under, const std::string& data);
-    void set_blocked(chat& in, const account& person, bool is_blocked);
-    void erase_message(chat& in, std::int32_t message_id);
+        chat& chat, const account& person, const message& button_message, const std::string& data);
+    void set_blocked(chat& chat, const account& person, bool is_blocked);
+    void erase_message(chat& chat, std::int32_t message_id);
     const checkout& start_checkout(
-        const account& person, const std::shared_ptr<const telegram::invoice>& what);
+        const account& person, const std::shared_ptr<const telegram::invoice>& invoice);
 
     // Channels and groups: messenger_for_chats.cpp ----------------------------------------------------------
     chat& add_chat(chat_kind kind, std::string title, std::int64_t owner, std::int64_t id = 0); // 0: a new id
-    void set_member(chat& in, std::int64_t who, member is, std::int64_t by); // checks no rights
+    void set_member(chat& chat, std::int64_t user_id, member membership, std::int64_t by); // checks no rights
     void rename_chat(chat& chat, std::string title);
     chat& upgrade_to_supergroup(chat& group, const account& by);
     // The person opens a link to `chat`. Returns "member", "requested", or "expired" (also for a banned person).
     std::string_view join_by_link(chat& chat, const account& person, const std::string& url);
     // These check the rights of the person or bot that acts.
-    void resolve_join_request(chat& in, std::int64_t by, std::int64_t person, bool is_approved);
-    const invite_link& add_invite_link(chat& to, invite_link link); // appends the secret to `link.url`
-    const invite_link& revoke_link(chat& of, std::int64_t by, const std::string& url);
+    void resolve_join_request(chat& chat, std::int64_t by, std::int64_t person, bool is_approved);
+    const invite_link& add_invite_link(chat& chat, invite_link link); // appends the secret to `link.url`
+    const invite_link& revoke_link(chat& chat, std::int64_t by, const std::string& url);
     void ban(bot& bot, chat& from, std::int64_t person, base::time_point until);
-    void unban(bot& bot, chat& in, std::int64_t person, bool only_if_banned); // else a member is removed
+    void unban(bot& bot, chat& chat, std::int64_t person, bool only_if_banned); // else a member is removed
 
     // --- Bot actions ---
     enum class access
@@ -224,20 +224,20 @@ public:
         std::int32_t reply_to = 0;
         bool may_lack_reply = false;
     };
-    const message& send_bot_message(bot& bot, chat& to, draft outgoing);
+    const message& send_bot_message(bot& bot, chat& chat, draft outgoing);
     // Without a text only the buttons change.
-    const message& edit_bot_message(bot& bot, chat& in, std::int32_t id,
+    const message& edit_bot_message(bot& bot, chat& chat, std::int32_t id,
         std::optional<telegram::text> new_text, const markup& buttons, const link_preview& preview);
-    void delete_bot_message(bot& bot, chat& in, std::int32_t id);
+    void delete_bot_message(bot& bot, chat& chat, std::int32_t id);
     void answer_callback(
         bot& bot, const std::string& press_id, std::string text, std::string url, bool is_alert);
-    void show_chat_action(chat& in, std::string action);
+    void show_chat_action(chat& chat, std::string action);
     void profile_changed(bot& bot);
 
     // Stars: messenger_for_stars.cpp
     std::shared_ptr<const telegram::invoice> store_invoice(
         bot& bot, telegram::invoice invoice); // assigns its link
-    void answer_checkout(bot& bot, const std::string& id, bool is_agreed, std::string error);
+    void answer_checkout(bot& bot, const std::string& id, bool is_approved, std::string error);
     void refund_stars(bot& bot, std::int64_t person, const std::string& charge);
     void cancel_subscription(bot& bot, std::int64_t person, const std::string& first_charge);
     void cancel_own_subscriptions(const account& person);
@@ -261,15 +261,15 @@ public:
 
 private:
     base::time_point now() const { return clock_.now(); }
-    message& add_message(chat& to, bot* sender, message message); // no sender: a person
-    void notify_bots(chat& in, const message& message);
+    message& add_message(chat& chat, bot* sender, message message); // no sender: a person
+    void notify_bots(chat& chat, const message& message);
     void enqueue_update(bot& bot, update update);
-    void enqueue_update(bot& bot, update::content what); // the update lasts a day
+    void enqueue_update(bot& bot, update::content content); // the update lasts a day
     void check_access(const bot& bot, const chat& chat, access needed) const;
     void check_removable(const bot& bot, const chat& from, std::int64_t person) const;
     bool has_recent_join_request(std::int64_t person, const bot& bot) const;
     bool shares_group(std::int64_t person, const bot& bot) const;
-    void enforce_rate_limit(bot& bot, const chat& to);
+    void enforce_rate_limit(bot& bot, const chat& chat);
     void record_in_ledger(
         bot_action action, const bot& bot, std::int64_t chat_id, std::int32_t message_id, std::string text);
     void notify_chat_changed(chat& chat);

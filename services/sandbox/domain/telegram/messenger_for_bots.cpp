@@ -15,10 +15,11 @@ constexpr std::chrono::seconds chat_action_duration{5};
 constexpr int max_answer_length = 200; // characters
 
 // `right` covers everybody's messages. In a channel, the bot's own posts need the right to post.
-bool can_modify_message(const member& is, const bot& bot, const message& message, std::string_view right)
+bool can_modify_message(
+    const member& membership, const bot& bot, const message& message, std::string_view right)
 {
-    return is.has_right(right) ||
-           (message.from == bot.id && (!message.is_channel_post || is.has_right("post_messages")));
+    return membership.has_right(right) ||
+           (message.from == bot.id && (!message.is_channel_post || membership.has_right("post_messages")));
 }
 
 } // namespace
@@ -39,13 +40,13 @@ chat& messenger::require_chat_access(bot& bot, const std::string& chat_id, acces
 
 void messenger::check_access(const bot& bot, const chat& chat, access needed) const
 {
-    const auto is = member_of(chat, bot.id);
+    const auto membership = member_of(chat, bot.id);
     if (chat.kind == chat_kind::private_chat) {
         if (needed == access::read)
             return;
         if (accounts_.at(chat.id).is_deactivated)
             throw forbidden("user is deactivated");
-        if (is.status == member_status::kicked)
+        if (membership.status == member_status::kicked)
             throw forbidden("bot was blocked by the user");
         if (chat.is_unstarted && !has_recent_join_request(chat.id, bot))
             throw forbidden("bot can't initiate conversation with a user");
@@ -59,15 +60,15 @@ void messenger::check_access(const bot& bot, const chat& chat, access needed) co
         throw moved;
     }
     const auto kind = std::string(to_string(chat.kind)) + " chat";
-    if (is.status == member_status::kicked)
+    if (membership.status == member_status::kicked)
         throw forbidden("bot was kicked from the " + kind);
-    if (is.status == member_status::left && (needed == access::write || chat.username.empty()))
+    if (membership.status == member_status::left && (needed == access::write || chat.username.empty()))
         throw forbidden("bot is not a member of the " + kind);
 }
 
-const message& messenger::send_bot_message(bot& bot, chat& to, draft outgoing)
+const message& messenger::send_bot_message(bot& bot, chat& chat, draft outgoing)
 {
-    if (to.kind == chat_kind::channel && !member_of(to, bot.id).has_right("post_messages"))
+    if (chat.kind == chat_kind::channel && !member_of(chat, bot.id).has_right("post_messages"))
         throw bad_request("need administrator rights in the channel chat");
     message message;
     message.from = bot.id;
@@ -77,67 +78,67 @@ const message& messenger::send_bot_message(bot& bot, chat& to, draft outgoing)
     message.invoice = std::move(outgoing.invoice);
     if (message.invoice && outgoing.markup.buttons.empty())
         outgoing.markup.buttons = {{{"Pay ⭐️" + std::to_string(message.invoice->stars), "pay", "", ""}}};
-    validate_markup(outgoing.markup, to.kind == chat_kind::private_chat, settings_.telegram_local,
+    validate_markup(outgoing.markup, chat.kind == chat_kind::private_chat, settings_.telegram_local,
         message.invoice != nullptr);
     message.buttons = std::move(outgoing.markup.buttons);
-    const bool has_original = outgoing.reply_to != 0 && to.find_message(outgoing.reply_to) != nullptr;
+    const bool has_original = outgoing.reply_to != 0 && chat.find_message(outgoing.reply_to) != nullptr;
     if (outgoing.reply_to != 0 && !has_original && !outgoing.may_lack_reply)
         throw bad_request("message to be replied not found");
     message.reply_to = has_original ? outgoing.reply_to : 0;
-    enforce_rate_limit(bot, to);
+    enforce_rate_limit(bot, chat);
 
     if (outgoing.markup.keyboard)
-        to.keyboard = std::move(outgoing.markup.keyboard);
+        chat.keyboard = std::move(outgoing.markup.keyboard);
     else if (outgoing.markup.removes_keyboard)
-        to.keyboard.reset();
-    to.action.clear();
-    const auto& sent = add_message(to, &bot, std::move(message));
+        chat.keyboard.reset();
+    chat.action.clear();
+    const auto& sent = add_message(chat, &bot, std::move(message));
     record_in_ledger(
-        bot_action::sent, bot, to.id, sent.id, sent.invoice ? sent.invoice->title : sent.text.plain);
+        bot_action::sent, bot, chat.id, sent.id, sent.invoice ? sent.invoice->title : sent.text.plain);
     return sent;
 }
 
-const message& messenger::edit_bot_message(bot& bot, chat& in, std::int32_t id,
+const message& messenger::edit_bot_message(bot& bot, chat& chat, std::int32_t id,
     std::optional<telegram::text> new_text, const markup& buttons, const link_preview& preview)
 {
-    auto* const old = in.find_message(id);
+    auto* const old = chat.find_message(id);
     if (old == nullptr)
         throw bad_request("message to edit not found");
-    if (!can_modify_message(member_of(in, bot.id), bot, *old, old->is_channel_post ? "edit_messages" : ""))
+    if (!can_modify_message(member_of(chat, bot.id), bot, *old, old->is_channel_post ? "edit_messages" : ""))
         throw bad_request("message can't be edited");
     if (new_text && old->file)
         throw bad_request("there is no text in the message to edit");
     if (buttons.keyboard || buttons.removes_keyboard)
         throw bad_request("inline keyboard expected");
-    validate_markup(buttons, in.kind == chat_kind::private_chat, settings_.telegram_local);
+    validate_markup(buttons, chat.kind == chat_kind::private_chat, settings_.telegram_local);
     const auto changed_text = new_text ? prepare_message_text(std::move(*new_text), false) : old->text;
     const auto changed_preview = new_text ? preview : old->preview;
     if (changed_text == old->text && buttons.buttons == old->buttons && changed_preview == old->preview)
         throw bad_request(
             "message is not modified: specified new message content and reply markup are exactly "
             "the same as a current content and reply markup of the message");
-    enforce_rate_limit(bot, in);
+    enforce_rate_limit(bot, chat);
 
     old->text = changed_text;
     old->buttons = buttons.buttons;
     old->preview = changed_preview;
     old->edited_at = now();
-    notify_chat_changed(in);
-    record_in_ledger(bot_action::edited, bot, in.id, id, old->text.plain);
+    notify_chat_changed(chat);
+    record_in_ledger(bot_action::edited, bot, chat.id, id, old->text.plain);
     return *old;
 }
 
-void messenger::delete_bot_message(bot& bot, chat& in, std::int32_t id)
+void messenger::delete_bot_message(bot& bot, chat& chat, std::int32_t id)
 {
-    auto* const message = in.find_message(id);
+    auto* const message = chat.find_message(id);
     if (message == nullptr)
         throw bad_request("message to delete not found");
-    const bool may = in.kind == chat_kind::private_chat ||
-                     can_modify_message(member_of(in, bot.id), bot, *message, "delete_messages");
-    if (!may || now() >= message->at + delete_window)
+    const bool is_allowed = chat.kind == chat_kind::private_chat ||
+                            can_modify_message(member_of(chat, bot.id), bot, *message, "delete_messages");
+    if (!is_allowed || now() >= message->at + delete_window)
         throw bad_request("message can't be deleted");
-    erase_message(in, id);
-    record_in_ledger(bot_action::deleted, bot, in.id, id, "");
+    erase_message(chat, id);
+    record_in_ledger(bot_action::deleted, bot, chat.id, id, "");
 }
 
 void messenger::answer_callback(
@@ -161,11 +162,11 @@ void messenger::answer_callback(
         notify_chat_changed(*c);
 }
 
-void messenger::show_chat_action(chat& in, std::string action)
+void messenger::show_chat_action(chat& chat, std::string action)
 {
-    in.action = std::move(action);
-    in.action_until = now() + chat_action_duration;
-    notify_chat_changed(in);
+    chat.action = std::move(action);
+    chat.action_until = now() + chat_action_duration;
+    notify_chat_changed(chat);
 }
 
 void messenger::profile_changed(bot& bot)
@@ -180,10 +181,10 @@ std::shared_ptr<const file> messenger::store_file(telegram::file upload)
     // An image sent to thousands of people is stored once.
     upload.unique_id = base::to_hex(base::sha256(upload.name + '\n' + upload.bytes)).substr(0, 20);
     upload.id = "SBX" + upload.unique_id;
-    auto& kept = files_[upload.id];
-    if (!kept)
-        kept = std::make_shared<const file>(std::move(upload));
-    return kept;
+    auto& stored = files_[upload.id];
+    if (!stored)
+        stored = std::make_shared<const file>(std::move(upload));
+    return stored;
 }
 
 std::shared_ptr<const file> messenger::find_file(const std::string& id) const

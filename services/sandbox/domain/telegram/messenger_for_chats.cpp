@@ -28,7 +28,7 @@ std::string_view to_string(chat_kind kind)
 
 invite_link* chat::find_link(std::string_view url)
 {
-    const auto secret = [](std::string_view of) { return of.substr(of.rfind('/') + 1); };
+    const auto secret = [](std::string_view link_url) { return link_url.substr(link_url.rfind('/') + 1); };
     const auto at = std::ranges::find_if(links, [&](const auto& l) { return secret(l.url) == secret(url); });
     return at == links.end() ? nullptr : &*at;
 }
@@ -51,9 +51,9 @@ chat* messenger::find_chat_by_link(const std::string& url)
     return find_group("@" + url.substr(url.rfind('/') + 1));
 }
 
-member messenger::member_of(const chat& chat, std::int64_t who) const
+member messenger::member_of(const chat& chat, std::int64_t user_id) const
 {
-    const auto at = chat.members.find(who);
+    const auto at = chat.members.find(user_id);
     return at == chat.members.end() || (at->second.until && *at->second.until <= now()) ? member()
                                                                                         : at->second;
 }
@@ -76,31 +76,31 @@ chat& messenger::add_chat(chat_kind kind, std::string title, std::int64_t owner,
     return chat;
 }
 
-void messenger::set_member(chat& in, std::int64_t who, member is, std::int64_t by)
+void messenger::set_member(chat& chat, std::int64_t user_id, member membership, std::int64_t by)
 {
-    const auto was = member_of(in, who);
-    if (was == is)
+    const auto old_membership = member_of(chat, user_id);
+    if (old_membership == membership)
         return;
-    in.members[who] = is;
-    if (is.status != member_status::left)
-        in.requests.erase(who);
-    for (auto& link : in.links) // an administrator's links end with the role
-        link.is_revoked = link.is_revoked || (link.creator == who && !is.is_administrator());
-    member_update change{in.id, by, who, now(), was, is};
-    if (const auto* const link = was.is_in_chat() ? nullptr : in.find_link(is.link))
+    chat.members[user_id] = membership;
+    if (membership.status != member_status::left)
+        chat.requests.erase(user_id);
+    for (auto& link : chat.links) // an administrator's links end with the role
+        link.is_revoked = link.is_revoked || (link.creator == user_id && !membership.is_administrator());
+    member_update change{chat.id, by, user_id, now(), old_membership, membership};
+    if (const auto* const link = old_membership.is_in_chat() ? nullptr : chat.find_link(membership.link))
         change.link = *link;
     for (auto& [id, bot] : bots_) {
-        change.is_about_bot = id == who;
-        if (change.is_about_bot || member_of(in, id).is_administrator())
+        change.is_about_bot = id == user_id;
+        if (change.is_about_bot || member_of(chat, id).is_administrator())
             enqueue_update(bot, change);
     }
-    notify_chat_changed(in);
-    const bool is_group = in.kind == chat_kind::group || in.kind == chat_kind::supergroup;
-    if (is_group && is.is_in_chat() && !was.is_in_chat()) {
+    notify_chat_changed(chat);
+    const bool is_group = chat.kind == chat_kind::group || chat.kind == chat_kind::supergroup;
+    if (is_group && membership.is_in_chat() && !old_membership.is_in_chat()) {
         message message;
-        message.from = change.link ? who : by;
-        message.new_member = who;
-        add_message(in, nullptr, std::move(message));
+        message.from = change.link ? user_id : by;
+        message.new_member = user_id;
+        add_message(chat, nullptr, std::move(message));
     }
 }
 
@@ -120,31 +120,31 @@ chat& messenger::upgrade_to_supergroup(chat& group, const account& by)
     supergroup.requests = std::exchange(group.requests, {});
     // A bot is notified that it is in the new chat before it learns which group that was.
     for (auto& [id, b] : bots_)
-        if (const auto is = member_of(supergroup, id); is.is_in_chat())
-            enqueue_update(b, member_update{supergroup.id, by.id, id, now(), {}, is, true});
-    message gone;
-    gone.from = by.id;
-    gone.migrate_to = supergroup.id;
-    add_message(group, nullptr, std::move(gone));
+        if (const auto membership = member_of(supergroup, id); membership.is_in_chat())
+            enqueue_update(b, member_update{supergroup.id, by.id, id, now(), {}, membership, true});
+    message migrated_to_notice;
+    migrated_to_notice.from = by.id;
+    migrated_to_notice.migrate_to = supergroup.id;
+    add_message(group, nullptr, std::move(migrated_to_notice));
     group.upgraded_to = supergroup.id;
-    message come;
-    come.from = by.id;
-    come.migrate_from = group.id;
-    add_message(supergroup, nullptr, std::move(come));
+    message migrated_from_notice;
+    migrated_from_notice.from = by.id;
+    migrated_from_notice.migrate_from = group.id;
+    add_message(supergroup, nullptr, std::move(migrated_from_notice));
     return supergroup;
 }
 
 std::string_view messenger::join_by_link(chat& chat, const account& person, const std::string& url)
 {
-    const auto was = member_of(chat, person.id);
-    if (was.is_in_chat())
+    const auto old_membership = member_of(chat, person.id);
+    if (old_membership.is_in_chat())
         return "member";
-    const auto* const known = chat.find_link(url);
-    const auto link = known == nullptr ? invite_link() : *known; // a public chat needs no link
+    const auto* const invite = chat.find_link(url);
+    const auto link = invite == nullptr ? invite_link() : *invite; // a public chat needs no link
     const auto is_used_up = link.member_limit > 0 &&
                             std::ranges::count(chat.members, link.url,
                                 [](const auto& entry) { return entry.second.link; }) >= link.member_limit;
-    if (was.status == member_status::kicked || link.is_revoked || is_used_up ||
+    if (old_membership.status == member_status::kicked || link.is_revoked || is_used_up ||
         (link.expires_at && *link.expires_at <= now()))
         return "expired";
     if (!link.creates_join_request) {
@@ -155,8 +155,8 @@ std::string_view messenger::join_by_link(chat& chat, const account& person, cons
     for (auto& [id, bot] : bots_) {
         if (!member_of(chat, id).has_right("invite_users"))
             continue;
-        auto& own = ensure_private_chat(person, bot);
-        own.is_unstarted = own.is_unstarted || own.messages.empty();
+        auto& private_chat = ensure_private_chat(person, bot);
+        private_chat.is_unstarted = private_chat.is_unstarted || private_chat.messages.empty();
         enqueue_update(bot, request);
     }
     notify_chat_changed(chat);
@@ -179,40 +179,40 @@ bool messenger::shares_group(std::int64_t person, const bot& bot) const
     });
 }
 
-void messenger::resolve_join_request(chat& in, std::int64_t by, std::int64_t person, bool is_approved)
+void messenger::resolve_join_request(chat& chat, std::int64_t by, std::int64_t person, bool is_approved)
 {
-    if (!member_of(in, by).has_right("invite_users"))
+    if (!member_of(chat, by).has_right("invite_users"))
         throw bad_request("not enough rights to manage chat join requests");
-    if (member_of(in, person).is_in_chat())
+    if (member_of(chat, person).is_in_chat())
         throw bad_request("USER_ALREADY_PARTICIPANT");
-    const auto request = in.requests.extract(person);
+    const auto request = chat.requests.extract(person);
     if (request.empty())
         throw bad_request("HIDE_REQUESTER_MISSING");
     if (is_approved)
-        set_member(in, person, {.status = member_status::member, .link = request.mapped().link.url}, by);
-    notify_chat_changed(in);
+        set_member(chat, person, {.status = member_status::member, .link = request.mapped().link.url}, by);
+    notify_chat_changed(chat);
 }
 
-const invite_link& messenger::add_invite_link(chat& to, invite_link link)
+const invite_link& messenger::add_invite_link(chat& chat, invite_link link)
 {
     if (link.creates_join_request && link.member_limit > 0)
         throw bad_request("member limit can't be specified for links requiring administrator approval");
-    if (!member_of(to, link.creator).has_right("invite_users"))
+    if (!member_of(chat, link.creator).has_right("invite_users"))
         throw bad_request("not enough rights to manage chat invite link");
     if (link.expires_at && *link.expires_at <= now())
         throw bad_request("EXPIRE_DATE_INVALID");
     link.url += "/+" + base::to_hex(base::random_bytes(8));
-    return to.links.emplace_back(std::move(link));
+    return chat.links.emplace_back(std::move(link));
 }
 
-const invite_link& messenger::revoke_link(chat& of, std::int64_t by, const std::string& url)
+const invite_link& messenger::revoke_link(chat& chat, std::int64_t by, const std::string& url)
 {
-    if (!member_of(of, by).has_right("invite_users"))
+    if (!member_of(chat, by).has_right("invite_users"))
         throw bad_request("not enough rights to manage chat invite link");
-    auto* const link = of.find_link(url);
+    auto* const link = chat.find_link(url);
     if (link == nullptr)
         throw bad_request("INVITE_HASH_EXPIRED");
-    if (link->creator != by && by != of.owner)
+    if (link->creator != by && by != chat.owner)
         throw bad_request("CHAT_ADMIN_REQUIRED");
     link->is_revoked = true;
     return *link;
@@ -242,14 +242,14 @@ void messenger::ban(bot& bot, chat& from, std::int64_t person, base::time_point 
     set_member(from, person, std::move(banned), bot.id);
 }
 
-void messenger::unban(bot& bot, chat& in, std::int64_t person, bool only_if_banned)
+void messenger::unban(bot& bot, chat& chat, std::int64_t person, bool only_if_banned)
 {
-    if (in.kind == chat_kind::group)
+    if (chat.kind == chat_kind::group)
         throw bad_request("method is available only in supergroup and channel chats");
-    if (only_if_banned && member_of(in, person).status != member_status::kicked)
+    if (only_if_banned && member_of(chat, person).status != member_status::kicked)
         return;
-    check_removable(bot, in, person);
-    set_member(in, person, {}, bot.id);
+    check_removable(bot, chat, person);
+    set_member(chat, person, {}, bot.id);
 }
 
 } // namespace coursegate::sandbox::telegram

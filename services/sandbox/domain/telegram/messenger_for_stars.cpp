@@ -31,7 +31,9 @@ std::int64_t bot::balance() const
 {
     std::int64_t out = granted_stars;
     for (const auto& t : stars)
-        out += t.gift ? -t.gift->stars() : t.what.is_refund ? -t.what.of->stars : t.what.of->stars;
+        out += t.gift                ? -t.gift->stars()
+               : t.receipt.is_refund ? -t.receipt.invoice->stars
+                                     : t.receipt.invoice->stars;
     return out;
 }
 
@@ -46,41 +48,41 @@ std::shared_ptr<const invoice> messenger::store_invoice(bot& bot, telegram::invo
         throw bad_request("CURRENCY_TOTAL_AMOUNT_INVALID");
     invoice.bot = bot.id;
     invoice.slug = base::to_hex(base::random_bytes(12));
-    auto kept = std::make_shared<const telegram::invoice>(std::move(invoice));
-    invoices_.emplace(kept->slug, kept);
-    return kept;
+    auto stored = std::make_shared<const telegram::invoice>(std::move(invoice));
+    invoices_.emplace(stored->slug, stored);
+    return stored;
 }
 
 const checkout& messenger::start_checkout(
-    const account& person, const std::shared_ptr<const telegram::invoice>& what)
+    const account& person, const std::shared_ptr<const telegram::invoice>& invoice)
 {
     const auto id = new_id();
     auto& checkout = checkouts_[id];
     checkout.id = id;
     checkout.person = person.id;
-    checkout.invoice = what;
+    checkout.invoice = invoice;
     checkout.at = now();
     update update;
-    update.what = pre_checkout_query{id, person.id, what};
+    update.payload = pre_checkout_query{id, person.id, invoice};
     update.expires_at = now() + checkout_update_ttl;
-    enqueue_update(bots_.at(what->bot), std::move(update));
+    enqueue_update(bots_.at(invoice->bot), std::move(update));
     return checkout;
 }
 
 // A late answer is rejected, and nothing is paid.
-void messenger::answer_checkout(bot& bot, const std::string& id, bool is_agreed, std::string error)
+void messenger::answer_checkout(bot& bot, const std::string& id, bool is_approved, std::string error)
 {
     const auto at = checkouts_.find(id);
     if (at == checkouts_.end() || at->second.invoice->bot != bot.id ||
         at->second.state != checkout_state::pending || now() >= at->second.at + checkout_timeout)
         throw bad_request("query is too old and response timeout expired or query ID is invalid");
-    if (!is_agreed && error.empty())
+    if (!is_approved && error.empty())
         throw bad_request("error message must be non-empty");
     auto& checkout = at->second;
     checkout.answered_at = now();
-    checkout.error = is_agreed ? "" : std::move(error);
-    checkout.state = is_agreed ? checkout_state::paid : checkout_state::refused;
-    if (!is_agreed)
+    checkout.error = is_approved ? "" : std::move(error);
+    checkout.state = is_approved ? checkout_state::paid : checkout_state::refused;
+    if (!is_approved)
         return;
     const telegram::receipt paid{
         checkout.invoice, new_charge_id(), false, false, now() + subscription_period};
@@ -134,7 +136,7 @@ void messenger::refund_stars(bot& bot, std::int64_t person, const std::string& c
 {
     if (charge.empty())
         throw bad_request("CHARGE_ID_EMPTY");
-    const auto has_charge = [&](const star_transaction& t) { return t.what.charge == charge; };
+    const auto has_charge = [&](const star_transaction& t) { return t.receipt.charge == charge; };
     const auto paid = std::ranges::find_if(bot.stars, has_charge);
     if (paid == bot.stars.end())
         throw bad_request("CHARGE_ID_INVALID");
@@ -142,9 +144,9 @@ void messenger::refund_stars(bot& bot, std::int64_t person, const std::string& c
         throw bad_request("USER_ID_INVALID");
     if (std::ranges::count_if(bot.stars, has_charge) > 1)
         throw bad_request("CHARGE_ALREADY_REFUNDED");
-    auto back = paid->what;
-    back.is_refund = true;
-    write_receipt(bot, person, std::move(back));
+    auto refund = paid->receipt;
+    refund.is_refund = true;
+    write_receipt(bot, person, std::move(refund));
 }
 
 // Records the receipt in the bot's transactions and in the chat, from where the bot gets it as an update.

@@ -25,7 +25,7 @@ rate_limiter::verdict rate_limiter::try_acquire(
 {
     struct bucket_rule
     {
-        token_bucket& what;
+        token_bucket& bucket;
         double per_second, burst;
     };
     auto& to_chat = chats_[{bot, chat}];
@@ -39,18 +39,18 @@ rate_limiter::verdict rate_limiter::try_acquire(
     for (const auto& gate : gates) {
         if (gate.per_second <= 0)
             continue;
-        const auto wait = gate.what.seconds_until_token(now, gate.per_second, gate.burst);
+        const auto wait = gate.bucket.seconds_until_token(now, gate.per_second, gate.burst);
         if (wait <= 0)
             continue;
-        out.is_early_retry = out.is_early_retry || gate.what.is_blocked(now);
+        out.is_early_retry = out.is_early_retry || gate.bucket.is_blocked(now);
         out.retry_after = std::max(out.retry_after, static_cast<int>(std::ceil(wait)));
-        gate.what.block_until(
+        gate.bucket.block_until(
             now + std::chrono::duration_cast<base::duration>(std::chrono::duration<double>(wait)));
     }
     if (out.retry_after == 0)
         for (const auto& g : gates)
             if (g.per_second > 0)
-                g.what.take_token();
+                g.bucket.take_token();
     return out;
 }
 

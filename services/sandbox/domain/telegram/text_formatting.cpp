@@ -34,10 +34,11 @@ void append_utf8(std::string& out, std::uint32_t code)
         out += static_cast<char>(code);
         return;
     }
-    const int more = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-    constexpr std::array leads{0x00, 0xC0, 0xE0, 0xF0};
-    out += static_cast<char>(leads[static_cast<std::size_t>(more)] | static_cast<int>(code >> (6 * more)));
-    for (int i = more - 1; i >= 0; --i)
+    const int continuation_bytes = code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+    constexpr std::array lead_bytes{0x00, 0xC0, 0xE0, 0xF0};
+    out += static_cast<char>(lead_bytes[static_cast<std::size_t>(continuation_bytes)] |
+                             static_cast<int>(code >> (6 * continuation_bytes)));
+    for (int i = continuation_bytes - 1; i >= 0; --i)
         out += static_cast<char>(0x80 | static_cast<int>((code >> (6 * i)) & 0x3F));
 }
 
@@ -96,13 +97,13 @@ private:
         std::size_t from = 0;   // in bytes
     };
 
-    static api_error parse_error(const std::string& why)
+    static api_error parse_error(const std::string& description)
     {
-        return bad_request("can't parse entities: " + why);
+        return bad_request("can't parse entities: " + description);
     }
-    static std::string byte_offset_suffix(std::size_t where)
+    static std::string byte_offset_suffix(std::size_t offset)
     {
-        return " at byte offset " + std::to_string(where);
+        return " at byte offset " + std::to_string(offset);
     }
 
     char peek() const { return at_ < in_.size() ? in_[at_] : '\0'; }
@@ -152,9 +153,9 @@ private:
         element.name = base::to_lower(read_until(">"));
         if (at_ >= in_.size())
             throw parse_error("Unclosed start tag" + byte_offset_suffix(begin));
-        static constexpr std::array known{"a", "b", "strong", "i", "em", "s", "strike", "del", "u", "ins",
-            "tg-spoiler", "tg-emoji", "tg-time", "span", "pre", "code", "blockquote"};
-        if (std::ranges::find(known, element.name) == known.end())
+        static constexpr std::array supported_tags{"a", "b", "strong", "i", "em", "s", "strike", "del", "u",
+            "ins", "tg-spoiler", "tg-emoji", "tg-time", "span", "pre", "code", "blockquote"};
+        if (std::ranges::find(supported_tags, element.name) == supported_tags.end())
             throw parse_error("Unsupported start tag \"" + element.name + '"' + byte_offset_suffix(begin));
         for (skip_spaces(); peek() != '>'; skip_spaces())
             read_attribute(element, begin);
@@ -163,9 +164,9 @@ private:
             throw parse_error("Tag \"span\" must have class \"tg-spoiler\"" + byte_offset_suffix(begin));
         element.entity = out_.entities.size();
         element.from = out_.plain.size();
-        entity kept;
-        kept.offset = utf16_length(out_.plain);
-        out_.entities.push_back(std::move(kept));
+        entity placeholder_entity;
+        placeholder_entity.offset = utf16_length(out_.plain);
+        out_.entities.push_back(std::move(placeholder_entity));
         open_.push_back(std::move(element));
     }
 
@@ -253,13 +254,13 @@ private:
             entity.type = element.argument.empty() ? "blockquote" : "expandable_blockquote";
         if (element.name == "a") {
             entity.type = "text_link";
-            entity.about = element.argument.empty() ? out_.plain.substr(element.from) : element.argument;
+            entity.argument = element.argument.empty() ? out_.plain.substr(element.from) : element.argument;
             constexpr std::string_view person = "tg://user?id=";
-            if (entity.about.starts_with(person)) {
+            if (entity.argument.starts_with(person)) {
                 entity.type = "text_mention";
-                entity.about.erase(0, person.size());
+                entity.argument.erase(0, person.size());
             }
-            else if (!is_link(entity.about))
+            else if (!is_link(entity.argument))
                 entity.length = 0; // the text stays
         }
         if (element.name == "tg-emoji" || element.name == "tg-time") {
@@ -269,17 +270,17 @@ private:
             if (ec != std::errc{} || stop != end || id == 0)
                 throw parse_error(element.name == "tg-emoji" ? "Invalid custom emoji identifier specified"
                                                              : "Invalid unix time specified");
-            entity.about = element.argument;
+            entity.argument = element.argument;
             entity.format = element.format;
         }
         if (element.name == "code" && !open_.empty() && open_.back().name == "pre")
-            entity.about = element.argument;
+            entity.argument = element.argument;
         // <pre><code class="language-x">…</code></pre> is one entity, and nothing else is formatted inside.
         if (element.name == "pre")
             for (auto i = element.entity + 1; i < out_.entities.size(); ++i) {
                 auto& inner = out_.entities[i];
                 if (inner.type == "code" && inner.length == entity.length)
-                    entity.about = inner.about;
+                    entity.argument = inner.argument;
                 inner.length = 0;
             }
     }
@@ -293,10 +294,10 @@ private:
 // The end and type of the entity that Telegram detects at `from`; the end is `from` if there is none.
 std::pair<std::size_t, std::string_view> detect_entity_at(std::string_view source, std::size_t from)
 {
-    const auto word_end = [&](std::size_t at) {
-        while (at < source.size() && is_word_char(source[at]))
-            ++at;
-        return at;
+    const auto word_end = [&](std::size_t offset) {
+        while (offset < source.size() && is_word_char(source[offset]))
+            ++offset;
+        return offset;
     };
     const auto rest = source.substr(from);
     if (source[from] == '/') {
@@ -331,30 +332,30 @@ void add_detected_entities(text& formatted)
 {
     const auto& plain = formatted.plain;
     std::vector<entity> found;
-    for (std::size_t at = 0; at < plain.size();) {
-        const auto [end, type] = detect_entity_at(plain, at);
-        if (end > at) {
+    for (std::size_t offset = 0; offset < plain.size();) {
+        const auto [end, type] = detect_entity_at(plain, offset);
+        if (end > offset) {
             entity detected;
             detected.type = type;
-            detected.offset = utf16_length(std::string_view(plain).substr(0, at));
-            detected.length = utf16_length(std::string_view(plain).substr(at, end - at));
+            detected.offset = utf16_length(std::string_view(plain).substr(0, offset));
+            detected.length = utf16_length(std::string_view(plain).substr(offset, end - offset));
             // Text that the author marked as code or as a link gets no detected entity.
             const bool is_taken = std::ranges::any_of(formatted.entities, [&](const entity& other) {
-                static constexpr std::array whole{"code", "pre", "text_link", "text_mention"};
-                return std::ranges::find(whole, other.type) != whole.end() &&
+                static constexpr std::array atomic_types{"code", "pre", "text_link", "text_mention"};
+                return std::ranges::find(atomic_types, other.type) != atomic_types.end() &&
                        other.offset < detected.offset + detected.length &&
                        detected.offset < other.offset + other.length;
             });
             if (!is_taken)
                 found.push_back(std::move(detected));
-            at = end;
+            offset = end;
         }
         // on to the beginning of the next word
         const auto begins = [](char c) { return is_word_char(c) || c == '/' || c == '@' || c == '#'; };
-        while (at < plain.size() && begins(plain[at]))
-            ++at;
-        while (at < plain.size() && !begins(plain[at]))
-            ++at;
+        while (offset < plain.size() && begins(plain[offset]))
+            ++offset;
+        while (offset < plain.size() && !begins(plain[offset]))
+            ++offset;
     }
     formatted.entities.insert(formatted.entities.end(), found.begin(), found.end());
 }
@@ -409,8 +410,8 @@ text normalize_text(text formatted)
     }
 
     const auto from = std::min(formatted.plain.find_first_not_of(spaces), formatted.plain.size());
-    const auto to = formatted.plain.find_last_not_of(spaces) + 1;
-    formatted.plain = formatted.plain.substr(from, std::max(to, from) - from);
+    const auto end_offset = formatted.plain.find_last_not_of(spaces) + 1;
+    formatted.plain = formatted.plain.substr(from, std::max(end_offset, from) - from);
     const auto left = utf16_length(formatted.plain);
     for (auto& entity : formatted.entities) {
         const auto end = std::clamp(entity.offset + entity.length - static_cast<int>(from), 0, left);

@@ -14,8 +14,8 @@ struct entity
 {
     std::string type; // "bold", "text_link" …: the Bot API's names
     int offset = 0, length = 0;
-    std::string about;  // url, language, custom_emoji_id, user or unix_time, by type
-    std::string format; // of date_time
+    std::string argument; // url, language, custom_emoji_id, user or unix_time, by type
+    std::string format;   // of date_time
     bool operator==(const entity&) const = default;
 };
 

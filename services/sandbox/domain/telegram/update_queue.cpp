@@ -13,41 +13,41 @@ namespace {
 // restarts.
 std::int32_t random_first_update_id()
 {
-    std::uint32_t any = 0;
-    std::memcpy(&any, base::random_bytes(sizeof any).data(), sizeof any);
+    std::uint32_t random_value = 0;
+    std::memcpy(&random_value, base::random_bytes(sizeof random_value).data(), sizeof random_value);
     constexpr std::uint32_t min_value = 2'000'001, max_value = 1'000'000'000;
-    return static_cast<std::int32_t>(min_value + any % (max_value - min_value));
+    return static_cast<std::int32_t>(min_value + random_value % (max_value - min_value));
 }
 
 } // namespace
 
 std::string_view update::type() const
 {
-    if (const auto* const m = std::get_if<message>(&what); m != nullptr && m->is_channel_post)
+    if (const auto* const m = std::get_if<message>(&payload); m != nullptr && m->is_channel_post)
         return "channel_post";
-    if (const auto* const c = std::get_if<member_update>(&what); c != nullptr && c->is_about_bot)
+    if (const auto* const c = std::get_if<member_update>(&payload); c != nullptr && c->is_about_bot)
         return "my_chat_member";
     static constexpr std::string_view types[]{"message", "callback_query", "chat_member",
         "pre_checkout_query", "chat_join_request", "subscription"};
-    return types[what.index()];
+    return types[payload.index()];
 }
 
 std::pair<int, std::int64_t> update::ordering_key() const
 {
-    const auto kind = static_cast<int>(what.index());
-    if (const auto* const m = std::get_if<message>(&what))
+    const auto kind = static_cast<int>(payload.index());
+    if (const auto* const m = std::get_if<message>(&payload))
         return {kind, m->chat};
-    if (const auto* const p = std::get_if<callback_query>(&what))
+    if (const auto* const p = std::get_if<callback_query>(&payload))
         return {kind, p->from};
-    if (const auto* const c = std::get_if<pre_checkout_query>(&what))
+    if (const auto* const c = std::get_if<pre_checkout_query>(&payload))
         return {kind, c->from};
-    if (const auto* const r = std::get_if<join_request>(&what))
+    if (const auto* const r = std::get_if<join_request>(&payload))
         return {kind, r->from};
-    if (const auto* const s = std::get_if<subscription_update>(&what))
+    if (const auto* const s = std::get_if<subscription_update>(&payload))
         return {kind, s->from};
-    const auto& change = std::get<member_update>(what);
+    const auto& change = std::get<member_update>(payload);
     return change.is_about_bot ? std::pair(kind, change.chat)
-                               : update{.what = join_request{0, change.who, {}, {}}}.ordering_key();
+                               : update{.payload = join_request{0, change.user, {}, {}}}.ordering_key();
 }
 
 void update_queue::push(update update, base::time_point now)

@@ -19,19 +19,19 @@ struct callback_query
 {
     std::string id;
     std::int64_t from = 0;
-    message under; // as it was when the button was pressed
+    message button_message; // as it was when the button was pressed
     std::string data;
     std::string chat_instance;
 };
 
-// `from` has changed the status or rights of `who` in a chat.
+// `from` has changed the status or rights of `user` in a chat.
 struct member_update
 {
-    std::int64_t chat = 0, from = 0, who = 0;
+    std::int64_t chat = 0, from = 0, user = 0;
     base::time_point at{};
-    member was, is;
+    member old_member, new_member;
     bool is_about_bot = false;         // about the bot that gets the update
-    std::optional<invite_link> link{}; // by which `who` has just come in
+    std::optional<invite_link> link{}; // by which `user` has just come in
 };
 
 // A person wants to pay, and the bot must confirm.
@@ -58,7 +58,7 @@ struct update
     std::int32_t id = 0;
     using content = std::variant<message, callback_query, member_update, pre_checkout_query, join_request,
         subscription_update>;
-    content what;
+    content payload;
     base::time_point expires_at{};
 
     std::string_view type() const; // as in allowed_updates: "message", "chat_join_request" …

@@ -13,14 +13,14 @@ namespace coursegate::sandbox::telegram {
 
 namespace {
 
-api_error invalid_url_error(std::string_view what, const std::string& url, const std::string& why)
+api_error invalid_url_error(std::string_view label, const std::string& url, const std::string& reason)
 {
-    return bad_request(std::string(what) + " '" + url + "' is invalid: " + why);
+    return bad_request(std::string(label) + " '" + url + "' is invalid: " + reason);
 }
 
 } // namespace
 
-link validate_link(std::string_view what, const std::string& url, bool allow_local)
+link validate_link(std::string_view label, const std::string& url, bool allow_local)
 {
     link out;
     std::string_view rest = url;
@@ -30,19 +30,19 @@ link validate_link(std::string_view what, const std::string& url, bool allow_loc
         rest.remove_prefix(colon + 3);
     static constexpr std::array schemes{"http", "https", "tg", "ton"};
     if (std::ranges::find(schemes, out.scheme) == schemes.end())
-        throw invalid_url_error(what, url, "Unsupported URL protocol");
+        throw invalid_url_error(label, url, "Unsupported URL protocol");
 
     auto authority = rest.substr(0, rest.find_first_of("/?#"));
     authority.remove_prefix(authority.rfind('@') + 1); // npos + 1 is 0
     const auto port = authority.find(':', authority.starts_with('[') ? authority.find(']') : 0);
     out.host = base::to_lower(authority.substr(0, port));
     if (out.host.empty())
-        throw invalid_url_error(what, url, "URL host is empty");
+        throw invalid_url_error(label, url, "URL host is empty");
     out.port = out.scheme == "https" ? 443 : 80;
     if (port != std::string_view::npos) {
         const auto number = to_integer(authority.substr(port + 1));
         if (!number || *number < 1 || *number > 65535)
-            throw invalid_url_error(what, url, "Wrong HTTP URL");
+            throw invalid_url_error(label, url, "Wrong HTTP URL");
         out.port = static_cast<int>(*number);
     }
     constexpr std::string_view others = "-._[]:";
@@ -53,16 +53,16 @@ link validate_link(std::string_view what, const std::string& url, bool allow_loc
     const bool is_word = out.host.find_first_of(".:") == std::string::npos;
     const bool is_local = allow_local && colon != std::string_view::npos;
     if (!is_host || (is_word && out.scheme.starts_with("http") && !is_local))
-        throw invalid_url_error(what, url, "Wrong HTTP URL");
+        throw invalid_url_error(label, url, "Wrong HTTP URL");
     return out;
 }
 
-void validate_web_app_url(std::string_view what, const std::string& url, bool allow_local)
+void validate_web_app_url(std::string_view label, const std::string& url, bool allow_local)
 {
     const bool has_scheme = url.find("://") != std::string::npos;
-    const auto scheme = has_scheme ? validate_link(what, url, allow_local).scheme : "";
+    const auto scheme = has_scheme ? validate_link(label, url, allow_local).scheme : "";
     if (scheme != "https" && !(allow_local && scheme == "http"))
-        throw invalid_url_error(what, url, "Only HTTPS links are allowed");
+        throw invalid_url_error(label, url, "Only HTTPS links are allowed");
 }
 
 } // namespace coursegate::sandbox::telegram

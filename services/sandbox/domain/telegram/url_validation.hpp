@@ -12,10 +12,10 @@ struct link
     int port = 0;             // the scheme's default if the URL has no port
 };
 
-// Both throw api_error. `what` begins the error message: "inline keyboard button URL". `allow_local`, which the real
+// Both throw api_error. `label` begins the error message: "inline keyboard button URL". `allow_local`, which the real
 // Telegram lacks, allows addresses on this machine or network, whose hosts have no dot and no certificate.
-link validate_link(std::string_view what, const std::string& url, bool allow_local);
+link validate_link(std::string_view label, const std::string& url, bool allow_local);
 void validate_web_app_url(
-    std::string_view what, const std::string& url, bool allow_local); // opens in a frame
+    std::string_view label, const std::string& url, bool allow_local); // opens in a frame
 
 } // namespace coursegate::sandbox::telegram

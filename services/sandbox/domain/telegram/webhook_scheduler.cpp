@@ -54,7 +54,7 @@ void delivery_scheduler::mark_done(std::int32_t update, moment now)
         queues_.erase(key);
         return;
     }
-    queue.fails = 0;
+    queue.failures = 0;
     queue.delay = std::chrono::seconds(1);
     queue.due = now;
     due_.emplace(now, key);
@@ -69,9 +69,9 @@ std::chrono::milliseconds delivery_scheduler::schedule_retry(
     auto& queue = queues_.at(key);
     std::chrono::milliseconds wait =
         std::min(std::chrono::seconds(std::max(0, retry_after)), max_retry_after);
-    if (retry_after <= 0 && queue.fails > 0)
+    if (retry_after <= 0 && queue.failures > 0)
         wait = queue.delay = std::min<std::chrono::milliseconds>(queue.delay * 2, max_wait);
-    ++queue.fails;
+    ++queue.failures;
     wait /= time_scale;
     queue.due = now + wait;
     due_.emplace(queue.due, key);

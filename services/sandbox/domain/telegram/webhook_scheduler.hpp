@@ -49,7 +49,7 @@ private:
     {
         std::deque<std::int32_t> updates; // the first is the one due or in progress
         moment due{};
-        int fails = 0;
+        int failures = 0;
         std::chrono::milliseconds delay{1000};
     };
     std::map<queue_key, ordered_queue> queues_;

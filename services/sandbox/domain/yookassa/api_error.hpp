@@ -19,9 +19,9 @@ public:
     std::string code, parameter;
 };
 
-inline api_error invalid_parameter(const std::string& parameter, const std::string& why)
+inline api_error invalid_parameter(const std::string& parameter, const std::string& description)
 {
-    return {400, "invalid_request", why, parameter};
+    return {400, "invalid_request", description, parameter};
 }
 
 } // namespace coursegate::sandbox::yookassa

@@ -27,11 +27,11 @@ struct boomstream_api::impl
     // The three shapes a list is known to come in. XML has one.
     json apply_list_shape(json list)
     {
-        const auto& knob = state.settings.list_shape;
-        const int shape = knob == "item_list"     ? 1
-                          : knob == "item_object" ? 2
-                          : knob == "rotating"    ? rotation++ % 3
-                                                  : 0;
+        const auto& setting = state.settings.list_shape;
+        const int shape = setting == "item_list"     ? 1
+                          : setting == "item_object" ? 2
+                          : setting == "rotating"    ? rotation++ % 3
+                                                     : 0;
         if (shape == 0)
             return list;
         if (shape == 2 && list.size() == 1)
@@ -97,64 +97,64 @@ struct boomstream_api::impl
         return out;
     }
 
-    json add_buyer(project& of, const parameters& input, response_info& info)
+    json add_buyer(project& project, const parameters& input, response_info& info)
     {
-        auto asked = parse_buyer_request(input);
+        auto request = parse_buyer_request(input);
         if (state.settings.buyers_begin_without_devices)
-            asked.activation = 0;
+            request.activation = 0;
         input.required("media");
         input.required("email");
         if (const auto& refused = state.settings.refused_email_suffix;
-            !refused.empty() && asked.email.ends_with(refused))
-            throw failure{"Invalid parameter value: email " + asked.email};
+            !refused.empty() && request.email.ends_with(refused))
+            throw failure{"Invalid parameter value: email " + request.email};
         if (state.settings.quota_exceeded)
             throw failure{"Buyer limit exceeded"};
-        const auto& knob = state.settings.same_email;
-        const auto rule = knob == "replaced" ? project::same_email::replaced
-                          : knob == "kept"   ? project::same_email::kept
-                                             : project::same_email::second;
-        const auto done =
-            of.add_buyer(asked, state.now(), state.random, !state.settings.duplicate_buyers, rule);
-        if (!done)
-            throw failure{error_message_of(done.error())};
-        info.detail = asked.subscription + (done->is_new ? " + " : " = ") + asked.email;
-        if (state.settings.false_success && done->is_new)
-            static_cast<void>(of.delete_buyer(asked.subscription, done->buyer->hash, state.now()));
-        return buyer_json(*done->buyer, done->is_new ? "Buyer added" : "Buyer updated", input);
+        const auto& setting = state.settings.same_email;
+        const auto rule = setting == "replaced" ? project::same_email::replaced
+                          : setting == "kept"   ? project::same_email::kept
+                                                : project::same_email::second;
+        const auto result =
+            project.add_buyer(request, state.now(), state.random, !state.settings.duplicate_buyers, rule);
+        if (!result)
+            throw failure{error_message_of(result.error())};
+        info.detail = request.subscription + (result->is_new ? " + " : " = ") + request.email;
+        if (state.settings.false_success && result->is_new)
+            static_cast<void>(project.delete_buyer(request.subscription, result->buyer->hash, state.now()));
+        return buyer_json(*result->buyer, result->is_new ? "Buyer added" : "Buyer updated", input);
     }
 
-    json update_buyer(project& of, const parameters& input, response_info& info)
+    json update_buyer(project& project, const parameters& input, response_info& info)
     {
-        const auto asked = parse_buyer_request(input);
+        const auto request = parse_buyer_request(input);
         input.required("hash");
-        const auto done = of.update_buyer(asked, state.now());
-        if (!done)
-            throw failure{error_message_of(done.error())};
-        info.detail = asked.subscription + " ~ " + (*done)->email;
-        return buyer_json(**done, "Buyer updated", input);
+        const auto result = project.update_buyer(request, state.now());
+        if (!result)
+            throw failure{error_message_of(result.error())};
+        info.detail = request.subscription + " ~ " + (*result)->email;
+        return buyer_json(**result, "Buyer updated", input);
     }
 
-    json delete_buyer(project& of, const parameters& input, response_info& info)
+    json delete_buyer(project& project, const parameters& input, response_info& info)
     {
         const auto code = input.required("code");
-        const auto done = of.delete_buyer(code, without_hyphens(input.required("hash")), state.now());
-        if (!done)
-            throw failure{error_message_of(done.error())};
+        const auto result = project.delete_buyer(code, without_hyphens(input.required("hash")), state.now());
+        if (!result)
+            throw failure{error_message_of(result.error())};
         info.detail = code + " -";
         return json{{"Message", "Buyer deleted"}};
     }
 
-    const subscription& require_subscription(const project& of, const parameters& input) const
+    const subscription& require_subscription(const project& project, const parameters& input) const
     {
-        const auto* const subscription = of.find_subscription(input.required("code"));
+        const auto* const subscription = project.find_subscription(input.required("code"));
         if (subscription == nullptr)
             throw failure{make_error_code(ppv_errc::unknown_subscription).message()};
         return *subscription;
     }
 
-    json list_buyers(project& of, const parameters& input, response_info& info)
+    json list_buyers(project& project, const parameters& input, response_info& info)
     {
-        const auto& subscription = require_subscription(of, input);
+        const auto& subscription = require_subscription(project, input);
         auto items = json::array();
         for (const auto& b : subscription.buyers)
             for (int n = state.settings.repeat_listed_buyers ? 2 : 1; b.live && n > 0; --n)
@@ -163,9 +163,9 @@ struct boomstream_api::impl
         return json{{"Items", std::move(items)}};
     }
 
-    json subscription_info(project& of, const parameters& input, response_info&)
+    json subscription_info(project& project, const parameters& input, response_info&)
     {
-        const auto& subscription = require_subscription(of, input);
+        const auto& subscription = require_subscription(project, input);
         for (const std::string name : {"media", "email", "hash"})
             if (state.settings.info_needs_buyer && input.text(name).empty())
                 throw failure{"Parameter " + name + " is required"};
@@ -173,33 +173,34 @@ struct boomstream_api::impl
         return json{{"Items", json{{"Item", std::move(item)}}}}; // only this shape was recorded
     }
 
-    json list_subscriptions(project& of, const parameters&, response_info&)
+    json list_subscriptions(project& project, const parameters&, response_info&)
     {
         auto items = json::array();
-        for (const auto& s : of.subscriptions())
+        for (const auto& s : project.subscriptions())
             items.push_back(subscription_json(s));
         return json{{"Items", std::move(items)}};
     }
 
-    json list_media(project& of, const parameters& input, response_info&)
+    json list_media(project& project, const parameters& input, response_info&)
     {
-        const auto& s = require_subscription(of, input);
+        const auto& s = require_subscription(project, input);
         auto items = json::array();
         for (const auto& code : s.media)
-            if (const auto* const m = of.find_media(code); m != nullptr && !state.settings.empty_video_lists)
+            if (const auto* const m = project.find_media(code);
+                m != nullptr && !state.settings.empty_video_lists)
                 items.push_back(subscription_media_json(*m, input));
         return json{{"Medias", std::move(items)}};
     }
 
-    json add_media(project& of, const parameters& input, response_info&)
+    json add_media(project& project, const parameters& input, response_info&)
     {
         const auto code = input.required("code");
         input.required("media");
         auto items = json::array();
         for (const auto& media : input.list("media")) {
-            const auto done = of.attach_media(code, media);
-            if (!done)
-                throw failure{error_message_of(done.error())};
+            const auto result = project.attach_media(code, media);
+            if (!result)
+                throw failure{error_message_of(result.error())};
             items.push_back(json{{"Code", media}});
         }
         if (input.version == "1.2")
@@ -207,11 +208,11 @@ struct boomstream_api::impl
         return json{{"Message", "Media added"}};
     }
 
-    json delete_media(project& of, const parameters& input, response_info&)
+    json delete_media(project& project, const parameters& input, response_info&)
     {
-        const auto done = of.detach_media(input.required("code"), input.required("media"));
-        if (!done)
-            throw failure{error_message_of(done.error())};
+        const auto result = project.detach_media(input.required("code"), input.required("media"));
+        if (!result)
+            throw failure{error_message_of(result.error())};
         return json{{"Message", "Media deleted"}};
     }
 
@@ -240,16 +241,16 @@ struct boomstream_api::impl
             const auto text = input.optional(name);
             if (!text)
                 return;
-            const auto asked = parse_moscow_time(*text, time_of_day);
-            if (!asked)
+            const auto parsed = parse_moscow_time(*text, time_of_day);
+            if (!parsed)
                 throw failure{std::string("Invalid parameter value: ") + name};
-            out = *asked;
+            out = *parsed;
         };
         time("access_expire", "23:59:59", subscription.expires_at);
         time("access_start", "00:00:01", subscription.starts_at);
     }
 
-    json create_subscription(project& of, const parameters& input, response_info& info)
+    json create_subscription(project& project, const parameters& input, response_info& info)
     {
         subscription subscription;
         subscription.name = input.required("name");
@@ -260,56 +261,57 @@ struct boomstream_api::impl
         do
             subscription.code =
                 make_code('B', static_cast<std::int64_t>(state.random.next() % 9'000'000) + 1'000'000, 0);
-        while (of.find_subscription(subscription.code) != nullptr);
+        while (project.find_subscription(subscription.code) != nullptr);
         subscription.created_at = state.now();
         info.detail = subscription.code;
         const auto code = subscription.code;
-        of.add_subscription(std::move(subscription));
+        project.add_subscription(std::move(subscription));
         return json{{"Code", code}, {"Message", "Subscription created"}};
     }
 
-    json update_subscription(project& of, const parameters& input, response_info&)
+    json update_subscription(project& project, const parameters& input, response_info&)
     {
         subscription subscription =
-            require_subscription(of, input); // add_subscription keeps the existing buyers
+            require_subscription(project, input); // add_subscription keeps the existing buyers
         apply_subscription_params(subscription, input);
-        of.add_subscription(std::move(subscription));
+        project.add_subscription(std::move(subscription));
         return json{{"Message", "Subscription updated"}};
     }
 
-    json delete_subscription(project& of, const parameters& input, response_info&)
+    json delete_subscription(project& project, const parameters& input, response_info&)
     {
-        const auto done = of.remove_subscription(input.required("code"));
-        if (!done)
-            throw failure{error_message_of(done.error())};
+        const auto result = project.remove_subscription(input.required("code"));
+        if (!result)
+            throw failure{error_message_of(result.error())};
         return json{{"Message", "Subscription deleted"}};
     }
 
     // media -------------------------------------------------------------------------------------------------
 
-    json media_info(project& of, const parameters& input, response_info&)
+    json media_info(project& project, const parameters& input, response_info&)
     {
-        const auto* const video = of.find_media(input.required("code"));
+        const auto* const video = project.find_media(input.required("code"));
         if (video == nullptr)
             throw failure{make_error_code(ppv_errc::unknown_media).message()};
         return media_json(*video, input);
     }
 
-    json media_bulkinfo(project& of, const parameters& input, response_info& info)
+    json media_bulkinfo(project& project, const parameters& input, response_info& info)
     {
         input.required("code");
         auto items = json::array();
         for (const auto& code : input.list("code"))
-            if (const auto* const m = of.find_media(code); m != nullptr && !state.settings.empty_video_lists)
+            if (const auto* const m = project.find_media(code);
+                m != nullptr && !state.settings.empty_video_lists)
                 items.push_back(media_json(*m, input));
         info.detail = std::to_string(items.size()) + " videos";
         return json{{"Items", std::move(items)}};
     }
 
-    json media_folder(project& of, const parameters& input, response_info&)
+    json media_folder(project& project, const parameters& input, response_info&)
     {
         input.required("limit");
-        auto media = of.media();
+        auto media = project.media();
         if (input.text("sortdirection") == "desc")
             std::reverse(media.begin(), media.end());
         std::map<std::string, int> file_counts;
@@ -322,32 +324,34 @@ struct boomstream_api::impl
                     json{{"code", code}, {"title", code}, {"fileCount", std::to_string(count)}});
         std::erase_if(media, [&](const media_item& video) { return video.folder != input.text("code"); });
         auto items = json::array();
-        for (auto at = input.integer("offset").value_or(0); at >= 0 && at < std::ssize(media); ++at)
+        for (auto index = input.integer("offset").value_or(0); index >= 0 && index < std::ssize(media);
+            ++index)
             if (std::ssize(items) < input.integer("limit").value_or(0))
-                items.push_back(media_json(media[static_cast<std::size_t>(at)], input));
+                items.push_back(media_json(media[static_cast<std::size_t>(index)], input));
         return json{
             {"countTotal", media.size()}, {"Folders", std::move(folders)}, {"Medias", std::move(items)}};
     }
 
-    json media_upload(project& of, const parameters& input, response_info&)
+    json media_upload(project& project, const parameters& input, response_info&)
     {
         const auto code =
             make_code('U', static_cast<std::int64_t>(state.random.next() % 9'000'000) + 1'000'000, 0);
-        uploads[code] = {of.key(), input.required("title")};
+        uploads[code] = {project.key(), input.required("title")};
         return json{{"UploadUrl", input.site + "/api/media/file/" + code}};
     }
 
     // The real form's field and response are unknown. This one takes an MP4 in the field `file`, once.
     http::response receive_upload(const http::request& request, const std::string& code, response_info& info)
     {
-        const auto awaited = uploads.find(code);
-        auto* const of = awaited == uploads.end() ? nullptr : state.find_project(awaited->second.first);
+        const auto pending_upload = uploads.find(code);
+        auto* const project =
+            pending_upload == uploads.end() ? nullptr : state.find_project(pending_upload->second.first);
         const auto head = request.body.substr(0, 1000);
-        if (of == nullptr || head.find("; name=\"file\"") == head.npos || head.find("ftyp") == head.npos)
+        if (project == nullptr || head.find("; name=\"file\"") == head.npos || head.find("ftyp") == head.npos)
             return http::response::error(400, "bad_upload", "no such upload is expected at this URL");
         info.detail = code + ", " + std::to_string(request.body.size()) + " bytes";
-        of->add_media({.code = code, .title = awaited->second.second, .created_at = state.now()});
-        uploads.erase(awaited);
+        project->add_media({.code = code, .title = pending_upload->second.second, .created_at = state.now()});
+        uploads.erase(pending_upload);
         return http::response::text(200, "OK");
     }
 
@@ -370,8 +374,8 @@ struct boomstream_api::impl
             key = header.substr(7);
         if (key.empty())
             return failure_response(*input, "Unauthorized", info);
-        auto* const of = state.find_project(key);
-        if (of == nullptr || !state.settings.api_key_ok)
+        auto* const key_project = state.find_project(key);
+        if (key_project == nullptr || !state.settings.api_key_ok)
             return failure_response(
                 *input, input->is_post ? "Invalid API key" : "Application not found", info);
 
@@ -402,11 +406,13 @@ struct boomstream_api::impl
         if (found == methods.end())
             return failure_response(*input, "Method not found", info);
         try {
-            const auto usual = [&](const parameters& sent) {
-                return (this->*found->second)(*of, sent, info);
+            const auto default_handler = [&](const parameters& sent) {
+                return (this->*found->second)(*key_project, sent, info);
             };
             return make_response(*input,
-                violate_assumption(state.settings.false_assumption, *of, found->first, *input, usual), false);
+                violate_assumption(
+                    state.settings.false_assumption, *key_project, found->first, *input, default_handler),
+                false);
         }
         catch (const failure& f) {
             return failure_response(*input, f.message, info);

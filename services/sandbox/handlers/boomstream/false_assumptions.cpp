@@ -6,30 +6,32 @@
 
 namespace coursegate::sandbox {
 
-nlohmann::ordered_json violate_assumption(std::string_view id, const project& of, std::string_view method,
-    parameters input, const std::function<nlohmann::ordered_json(const parameters&)>& usual)
+nlohmann::ordered_json violate_assumption(std::string_view id, const project& project,
+    std::string_view method, parameters input,
+    const std::function<nlohmann::ordered_json(const parameters&)>& default_handler)
 {
     const auto has_code_elsewhere = [&](const subscription& subscription) {
         return subscription.code != input.text("code") && subscription.by_hash.contains(input.text("hash"));
     };
-    if (id == "B2" && method == "ppv/addbuyer" && std::ranges::any_of(of.subscriptions(), has_code_elsewhere))
+    if (id == "B2" && method == "ppv/addbuyer" &&
+        std::ranges::any_of(project.subscriptions(), has_code_elsewhere))
         return {{"Message", "Buyer added"}};
     if (id == "B3" && method == "ppv/addbuyer" && input.text("email").starts_with("probe-"))
         throw failure{"Invalid parameter value: email " + input.text("email")};
     if (id == "B14" && method == "ppv/delete")
         return {{"Message", "Subscription deleted"}};
     if (id == "B15" && method == "ppv/addbuyer" &&
-        std::ranges::count(of.subscriptions(), input.text("code"), &subscription::code) == 0)
+        std::ranges::count(project.subscriptions(), input.text("code"), &subscription::code) == 0)
         throw failure{"Access denied"};
     if (id == "B6" && method == "ppv/updatebuyer")
         input.values.erase("access_expire");
-    if (const auto* s = of.find_subscription(input.text("code"));
+    if (const auto* s = project.find_subscription(input.text("code"));
         id == "B16" && method == "ppv/addbuyer" && s != nullptr && input.text("activation").empty())
         input.values["activation"] = {std::to_string(s->activation)};
     if (id == "B13")
         input.values.erase("activation");
 
-    auto out = usual(input);
+    auto out = default_handler(input);
     if (id == "B4" && method == "ppv/listbuyers")
         return {{"Buyers", out["Items"]}};
     if (id == "B5" && method == "ppv/listmedia")
@@ -41,11 +43,11 @@ nlohmann::ordered_json violate_assumption(std::string_view id, const project& of
 }
 
 bool bypasses_access_check(
-    std::string_view id, const project& of, const std::string& media, const std::string& code)
+    std::string_view id, const project& project, const std::string& media, const std::string& code)
 {
     if (id != "B7" && id != "B11")
         return id == "B8";
-    return std::ranges::any_of(of.subscriptions(), [&](const subscription& subscription) {
+    return std::ranges::any_of(project.subscriptions(), [&](const subscription& subscription) {
         const auto at = subscription.by_hash.find(code);
         if (at == subscription.by_hash.end() || std::ranges::count(subscription.media, media) == 0)
             return false;

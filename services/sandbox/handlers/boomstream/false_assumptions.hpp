@@ -11,12 +11,13 @@
 
 namespace coursegate::sandbox {
 
-// Carries out `method` ("ppv/addbuyer") through `usual`, so that the assumption `id` is false. Throws `failure`.
-nlohmann::ordered_json violate_assumption(std::string_view id, const project& of, std::string_view method,
-    parameters input, const std::function<nlohmann::ordered_json(const parameters&)>& usual);
+// Carries out `method` ("ppv/addbuyer") through `default_handler`, so that the assumption `id` is false. Throws `failure`.
+nlohmann::ordered_json violate_assumption(std::string_view id, const project& project,
+    std::string_view method, parameters input,
+    const std::function<nlohmann::ordered_json(const parameters&)>& default_handler);
 
 // True if the player ignores its rules, and plays the video with this code.
 bool bypasses_access_check(
-    std::string_view id, const project& of, const std::string& media, const std::string& code);
+    std::string_view id, const project& project, const std::string& media, const std::string& code);
 
 } // namespace coursegate::sandbox

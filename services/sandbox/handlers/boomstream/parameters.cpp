@@ -50,10 +50,10 @@ std::string parameters::required(const std::string& name) const
 
 std::optional<int> parameters::integer(const std::string& name) const
 {
-    const auto given = optional(name);
-    if (!given)
+    const auto text = optional(name);
+    if (!text)
         return std::nullopt;
-    const auto value = to_integer(*given);
+    const auto value = to_integer(*text);
     if (!value || *value < 0 || *value > 1'000'000)
         throw failure{"Invalid parameter value: " + name};
     return static_cast<int>(*value);

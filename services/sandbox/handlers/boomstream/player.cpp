@@ -48,17 +48,17 @@ void set_device_cookies(http::response& out, const std::string& device)
 playback_check check_video_access(
     world& state, const std::string& code, const http::request& request, std::string_view device, bool spend)
 {
-    auto* const of = state.project_with_media(code);
-    if (of == nullptr || !of->find_media(code)->is_processed)
+    auto* const project = state.project_with_media(code);
+    if (project == nullptr || !project->find_media(code)->is_processed)
         return {};
     const auto referrer = request.headers.get("Referer").value_or("");
     if (!state.settings.allowed_domain.empty() &&
         base::split_url(referrer).host != state.settings.allowed_domain)
-        return {of->find_media(code), playback_result::wrong_domain};
+        return {project->find_media(code), playback_result::wrong_domain};
     const auto hash = request.query.get("id_recovery").value_or("");
-    if (bypasses_access_check(state.settings.false_assumption, *of, code, hash))
-        return {of->find_media(code), playback_result::plays};
-    return {of->find_media(code), of->check_playback(code, hash, device, state.now(), spend)};
+    if (bypasses_access_check(state.settings.false_assumption, *project, code, hash))
+        return {project->find_media(code), playback_result::plays};
+    return {project->find_media(code), project->check_playback(code, hash, device, state.now(), spend)};
 }
 
 std::string media_code_in_request(const http::request& request)
@@ -67,7 +67,7 @@ std::string media_code_in_request(const http::request& request)
     return at == request.path_parameters.end() ? request.query.get("code").value_or("") : at->second;
 }
 
-std::string controls_html(const school& of, const media_item& video)
+std::string controls_html(const school& school, const media_item& video)
 {
     return fmt::format(
         R"(<video src="/videos/{}.mp4" playsinline controls preload="auto"></video><div id="controls">
@@ -75,20 +75,20 @@ std::string controls_html(const school& of, const media_item& video)
 <input id="place" type="range" min="0" value="0" max="{}" aria-label="{}"><span id="time"></span>
 <button id="mute" type="button" aria-pressed="false" aria-label="{}">♪</button>
 <button id="fullscreen" type="button" aria-pressed="false" aria-label="{}"><svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1 6V1h5m4 0h5v5m0 4v5h-5m-4 0H1v-5"/></svg></button></div>)",
-        video.file.name, of.localized("Pause", "Пауза", "Пауза"),
-        of.localized("Play", "Смотреть", "Дивитися"), video.file.seconds,
-        of.localized("Position", "Место в видео", "Місце у відео"),
-        of.localized("Mute", "Без звука", "Без звуку"),
-        of.localized("Full screen", "Во весь экран", "На весь екран"));
+        video.file.name, school.localized("Pause", "Пауза", "Пауза"),
+        school.localized("Play", "Смотреть", "Дивитися"), video.file.seconds,
+        school.localized("Position", "Место в видео", "Місце у відео"),
+        school.localized("Mute", "Без звука", "Без звуку"),
+        school.localized("Full screen", "Во весь экран", "На весь екран"));
 }
 
-std::string code_form_html(const school& of)
+std::string code_form_html(const school& school)
 {
     return fmt::format(
         R"(<h1>{}</h1><form><label>{} <input name="id_recovery" inputmode="numeric" autocomplete="off"></label> <button>{}</button></form>)",
-        of.localized("Access is restricted", "Доступ ограничен", "Доступ обмежено"),
-        of.localized("Access code", "Код доступа", "Код доступу"),
-        of.localized("Unlock", "Открыть", "Відкрити"));
+        school.localized("Access is restricted", "Доступ ограничен", "Доступ обмежено"),
+        school.localized("Access code", "Код доступа", "Код доступу"),
+        school.localized("Unlock", "Открыть", "Відкрити"));
 }
 
 // Only a page with the status 200 has the script, and so posts messages.
@@ -112,15 +112,16 @@ http::response player_page(const world& state, int status, std::string_view resu
 
 http::response page_for(const world& state, const std::string& code, const playback_check& checked)
 {
-    const auto& of = state.school;
+    const auto& school = state.school;
     if (checked.video == nullptr)
         return player_page(state, 404, "unknown", {.code = code, .title = code},
-            "<h1>" + of.localized("Video not found", "Видео не найдено", "Відео не знайдено") + "</h1>");
+            "<h1>" + school.localized("Video not found", "Видео не найдено", "Відео не знайдено") + "</h1>");
     const auto result = base::name_of(checked.state);
     if (checked.state == playback_result::wrong_domain)
         return player_page(state, 403, result, *checked.video, "<h1>403 Forbidden</h1>");
     return player_page(state, 200, result, *checked.video,
-        checked.state == playback_result::plays ? controls_html(of, *checked.video) : code_form_html(of));
+        checked.state == playback_result::plays ? controls_html(school, *checked.video)
+                                                : code_form_html(school));
 }
 
 } // namespace

@@ -20,8 +20,8 @@ http::response show_counters(world& state, const http::request&)
         const std::string name(word);
         const auto& traffic = state.calls.load_of(service);
         total[name] = state.calls.total_calls(service);
-        load[name] = json{{"in_flight", traffic.in_flight}, {"most_in_flight", traffic.peak_in_flight},
-            {"most_per_second", traffic.peak_per_second}};
+        load[name] = json{{"in_flight", traffic.in_flight}, {"peak_in_flight", traffic.peak_in_flight},
+            {"peak_per_second", traffic.peak_per_second}};
     }
     return control_response(json{{"total", total}, {"load", load}, {"calls", calls}});
 }
@@ -48,11 +48,11 @@ http::response list_recent_calls(world& state, const http::request& request)
 
 http::response show_buyer_ledger(world& state, const http::request& request)
 {
-    const auto only = request.query.get("subscription");
+    const auto subscription_filter = request.query.get("subscription");
     auto buyers = json::array();
     for (const auto& project : state.projects())
         for (const auto& subscription : project->subscriptions()) {
-            if (only && subscription.code != *only)
+            if (subscription_filter && subscription.code != *subscription_filter)
                 continue;
             for (const auto& buyer : subscription.buyers)
                 buyers.push_back(json{{"project", project->name()}, {"subscription", subscription.code},

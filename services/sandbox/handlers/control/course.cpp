@@ -37,23 +37,24 @@ http::response list_courses(world& state, const http::request&)
 http::response add_course(world& state, const http::request& request)
 {
     fields body(request.body);
-    world::course_request asked;
-    asked.id = body.required_integer("course", 1, any_id);
-    asked.copy_of = body.integer("copy_of", 1, any_id).value_or(0);
-    if (state.find_course(asked.copy_of) == nullptr) {
-        asked.client_id = body.required_text("client_id");
-        asked.client_secret = body.required_text("client_secret");
+    world::course_request new_course;
+    new_course.id = body.required_integer("course", 1, any_id);
+    new_course.copy_of = body.integer("copy_of", 1, any_id).value_or(0);
+    if (state.find_course(new_course.copy_of) == nullptr) {
+        new_course.client_id = body.required_text("client_id");
+        new_course.client_secret = body.required_text("client_secret");
     }
-    asked.project_key = body.text("boomstream_api_key").value_or("");
-    asked.title = body.text("title").value_or("");
-    asked.same_lessons = body.flag("same_lessons").value_or(false);
+    new_course.project_key = body.text("boomstream_api_key").value_or("");
+    new_course.title = body.text("title").value_or("");
+    new_course.same_lessons = body.flag("same_lessons").value_or(false);
     const bool is_free = body.flag("free").value_or(false);
     body.reject_unknown();
-    const auto made = state.add_course(asked);
-    if (!made)
-        throw_field_error(made.error().detail.starts_with("course") ? "course" : "client_id", made.error());
-    (*made)->course.is_free = is_free;
-    return control_response(course_summary_json(state, **made), 201);
+    const auto created = state.add_course(new_course);
+    if (!created)
+        throw_field_error(
+            created.error().detail.starts_with("course") ? "course" : "client_id", created.error());
+    (*created)->course.is_free = is_free;
+    return control_response(course_summary_json(state, **created), 201);
 }
 
 http::response show_course(world& state, const http::request& request)
@@ -92,12 +93,12 @@ http::response insert_step(world& state, const http::request& request)
     const auto* const lesson = classroom.course.find_lesson(lesson_id);
     if (lesson == nullptr)
         throw not_found_error("lesson", "no such lesson in the course");
-    const auto made = classroom.course.insert_step(state.ids, lesson_id,
+    const auto created = classroom.course.insert_step(state.ids, lesson_id,
         static_cast<int>(position.value_or(static_cast<std::int64_t>(lesson->steps.size()) + 1)), block,
         in_grades);
-    if (!made)
-        throw_field_error("position", made.error());
-    return control_response(json{{"step", *made}}, 201);
+    if (!created)
+        throw_field_error("position", created.error());
+    return control_response(json{{"step", *created}}, 201);
 }
 
 http::response add_lesson(world& state, const http::request& request)
@@ -109,15 +110,15 @@ http::response add_lesson(world& state, const http::request& request)
     const auto title = body.text("title").value_or("Новый урок");
     const auto steps = body.integer("steps", 0, 1000).value_or(1);
     body.reject_unknown();
-    const auto made = classroom.course.add_lesson(
+    const auto created = classroom.course.add_lesson(
         state.ids, section, static_cast<int>(position), title, static_cast<int>(steps));
-    if (!made)
+    if (!created)
         throw_field_error(
-            made.error().code == course_errc::unknown_section ? "section" : "position", made.error());
+            created.error().code == course_errc::unknown_section ? "section" : "position", created.error());
     state.ensure_lesson_videos(classroom);
     return control_response(
-        json{{"lesson", *made}, {"media", state.media_code(project_of(state, classroom), *made)},
-            {"subscription", state.lesson_subscription_code(project_of(state, classroom), *made)}},
+        json{{"lesson", *created}, {"media", state.media_code(project_of(state, classroom), *created)},
+            {"subscription", state.lesson_subscription_code(project_of(state, classroom), *created)}},
         201);
 }
 
@@ -129,12 +130,12 @@ http::response move_lesson(world& state, const http::request& request)
     const auto section = body.required_integer("section", 1, any_id);
     const auto position = body.integer("position", 1, 1000).value_or(1);
     body.reject_unknown();
-    const auto done = classroom.course.move_lesson(lesson_id, section, static_cast<int>(position));
-    if (!done)
-        throw_field_error(done.error().code == course_errc::unknown_section  ? "section"
-                          : done.error().code == course_errc::unknown_lesson ? "lesson"
-                                                                             : "position",
-            done.error());
+    const auto result = classroom.course.move_lesson(lesson_id, section, static_cast<int>(position));
+    if (!result)
+        throw_field_error(result.error().code == course_errc::unknown_section  ? "section"
+                          : result.error().code == course_errc::unknown_lesson ? "lesson"
+                                                                               : "position",
+            result.error());
     return control_response(json{{"moved", lesson_id}});
 }
 
@@ -145,9 +146,9 @@ http::response remove_step(world& state, const http::request& request)
     const auto step_id = body.required_integer("step", 1, any_id);
     const auto stays_in_grades = body.flag("stays_in_grades").value_or(false);
     body.reject_unknown();
-    const auto done = classroom.course.remove_step(step_id, stays_in_grades);
-    if (!done)
-        throw_field_error("step", done.error());
+    const auto result = classroom.course.remove_step(step_id, stays_in_grades);
+    if (!result)
+        throw_field_error("step", result.error());
     return control_response(json{{"removed", step_id}});
 }
 
@@ -158,8 +159,8 @@ http::response enable_step(world& state, const http::request& request)
     const auto step_id = body.required_integer("step", 1, any_id);
     const bool is_enabled = body.flag("enabled").value_or(true);
     body.reject_unknown();
-    if (const auto done = classroom.course.enable_step(step_id, is_enabled); !done)
-        throw_field_error("step", done.error());
+    if (const auto result = classroom.course.enable_step(step_id, is_enabled); !result)
+        throw_field_error("step", result.error());
     return control_response(json{{"enabled", is_enabled}});
 }
 
@@ -173,8 +174,8 @@ http::response configure_step(world& state, const http::request& request)
     if (const auto limit = body.integer("max_submissions", 0, 1000))
         max_submissions = static_cast<int>(*limit);
     body.reject_unknown();
-    if (const auto done = classroom.course.configure_step(step_id, review, max_submissions); !done)
-        throw_field_error("step", done.error());
+    if (const auto result = classroom.course.configure_step(step_id, review, max_submissions); !result)
+        throw_field_error("step", result.error());
     return control_response(json{{"step", step_id}});
 }
 
@@ -188,8 +189,8 @@ http::response schedule_section(world& state, const http::request& request)
         .soft_deadline = read_timestamp(body, "soft_deadline"),
         .hard_deadline = read_timestamp(body, "hard_deadline")};
     body.reject_unknown();
-    if (const auto done = classroom.course.schedule_section(section_id, dates); !done)
-        throw_field_error("section", done.error());
+    if (const auto result = classroom.course.schedule_section(section_id, dates); !result)
+        throw_field_error("section", result.error());
     return control_response(json{{"section", section_id}});
 }
 
@@ -200,9 +201,9 @@ http::response remove_lesson(world& state, const http::request& request)
     const auto lesson_id = body.required_integer("lesson", 1, any_id);
     const auto stays_in_grades = body.flag("stays_in_grades").value_or(false);
     body.reject_unknown();
-    const auto done = classroom.course.remove_lesson(lesson_id, stays_in_grades);
-    if (!done)
-        throw_field_error("lesson", done.error());
+    const auto result = classroom.course.remove_lesson(lesson_id, stays_in_grades);
+    if (!result)
+        throw_field_error("lesson", result.error());
     return control_response(json{{"removed", lesson_id}});
 }
 

@@ -21,13 +21,13 @@ http::response save_game_day_report(world& state, const http::request& request)
     if (!json::accept(request.body))
         throw bad_field("", "must be valid JSON");
     state.game_day.report = request.body;
-    return control_response(json{{"is_wanted", std::exchange(state.game_day.is_requested, false)}});
+    return control_response(json{{"is_requested", std::exchange(state.game_day.is_requested, false)}});
 }
 
 http::response request_game_day(world& state, const http::request&)
 {
     state.game_day.is_requested = true;
-    return control_response(json{{"is_wanted", true}}, 202);
+    return control_response(json{{"is_requested", true}}, 202);
 }
 
 } // namespace

@@ -18,7 +18,8 @@ constexpr std::int64_t max_gift_amount = 1'000'000'000; // Stars, or units
 json gift_summary_json(const telegram::gift& gift)
 {
     return {{"gift", gift.id}, {"emoji", gift.emoji}, {"stars", gift.stars}, {"total", gift.total},
-        {"remaining", gift.remaining}, {"most_for_one", gift.per_user_limit}, {"hidden_as", gift.hidden_as}};
+        {"remaining", gift.remaining}, {"per_user_limit", gift.per_user_limit},
+        {"hidden_as", gift.hidden_as}};
 }
 
 http::response show_gifts(world& state, const http::request& request)
@@ -47,8 +48,8 @@ http::response put_gift(world& state, const http::request& request)
     if (!to_integer(id))
         throw bad_field("gift", "must be a number");
     auto& all = state.messenger.gifts;
-    const auto known = std::ranges::find(all, id, &telegram::gift::id);
-    auto gift = known == all.end() ? telegram::gift{id, "🎁", 15} : *known;
+    const auto existing = std::ranges::find(all, id, &telegram::gift::id);
+    auto gift = existing == all.end() ? telegram::gift{id, "🎁", 15} : *existing;
     fields body(request.body);
     gift.emoji = body.text("emoji").value_or(gift.emoji);
     gift.stars = body.integer("stars", 1, max_gift_amount).value_or(gift.stars);
@@ -57,7 +58,7 @@ http::response put_gift(world& state, const http::request& request)
     if (const auto total = body.integer("total", 0, max_gift_amount))
         gift.total = gift.remaining = *total;
     gift.remaining = body.integer("remaining", 0, gift.total).value_or(gift.remaining);
-    gift.per_user_limit = body.integer("most_for_one", 0, max_gift_amount).value_or(gift.per_user_limit);
+    gift.per_user_limit = body.integer("per_user_limit", 0, max_gift_amount).value_or(gift.per_user_limit);
     gift.hidden_as =
         body.one_of("hidden_as", {"auction", "premium", "locked", "withdrawn", ""}).value_or(gift.hidden_as);
     if (const auto encoded = body.text("animation")) {
@@ -68,7 +69,8 @@ http::response put_gift(world& state, const http::request& request)
     }
     gift.animation_path = body.text("animation_path").value_or(gift.animation_path);
     body.reject_unknown();
-    return control_response(gift_summary_json(known == all.end() ? all.emplace_back(gift) : *known = gift));
+    return control_response(
+        gift_summary_json(existing == all.end() ? all.emplace_back(gift) : *existing = gift));
 }
 
 http::response put_balance(world& state, const http::request& request)

@@ -32,8 +32,8 @@ http::response catch_telegram_errors(world& state, const http::request& request)
 try {
     return call(state, request);
 }
-catch (const telegram::api_error& why) {
-    throw conflict_error("chat", why.what());
+catch (const telegram::api_error& error) {
+    throw conflict_error("chat", error.what());
 }
 
 json chat_details_json(world& state, const telegram::chat& chat)
@@ -49,9 +49,9 @@ json chat_details_json(world& state, const telegram::chat& chat)
     for (const auto& link : chat.links)
         out["links"].push_back(renderer.invite_link_json(link, link.creator));
     for (const auto& m : chat.messages) {
-        auto one = renderer.message_json(m, require_bot(state, std::nullopt));
-        one["author"] = m.from; // a channel post does not name its author
-        out["messages"].push_back(std::move(one));
+        auto item = renderer.message_json(m, require_bot(state, std::nullopt));
+        item["author"] = m.from; // a channel post does not name its author
+        out["messages"].push_back(std::move(item));
     }
     return out;
 }
@@ -70,11 +70,12 @@ http::response show_chat_details(world& state, const http::request& request)
 }
 
 void check_username(
-    world& state, const std::string& name, telegram::chat_kind kind, const telegram::chat* own)
+    world& state, const std::string& name, telegram::chat_kind kind, const telegram::chat* renamed_chat)
 {
     if (!name.empty() && kind == telegram::chat_kind::group)
         throw conflict_error("username", "a group must become a supergroup first");
-    if (const auto* const holder = state.messenger.find_group("@" + name); holder != nullptr && holder != own)
+    if (const auto* const holder = state.messenger.find_group("@" + name);
+        holder != nullptr && holder != renamed_chat)
         throw conflict_error("username", "this name is used by another chat");
 }
 
@@ -120,28 +121,29 @@ http::response update_chat(world& state, const http::request& request)
 http::response put_member(world& state, const http::request& request)
 {
     auto& chat = chat_in_path(state, request);
-    const auto who = number_in_path(request, "user");
-    if (state.find_telegram_account(who) == nullptr)
+    const auto user_id = number_in_path(request, "user");
+    if (state.find_telegram_account(user_id) == nullptr)
         throw not_found_error("user", "unknown Telegram ID");
     fields body(request.body);
     const auto by = require_person(state, body.integer("by", 1, any_id).value_or(chat.owner)).id;
     using enum telegram::member_status;
-    telegram::member is{
+    telegram::member membership{
         body.required_choice<telegram::member_status>("status", {administrator, member, left, kicked})};
     for (const auto& right : body.texts("permissions")) {
-        if (is.status != administrator || std::ranges::count(telegram::all_rights, right) == 0)
+        if (membership.status != administrator || std::ranges::count(telegram::all_rights, right) == 0)
             throw bad_field("permissions", "must be administrator rights, such as invite_users");
-        is.rights.insert(right);
+        membership.rights.insert(right);
     }
     body.reject_unknown();
-    if (who == chat.owner)
+    if (user_id == chat.owner)
         throw conflict_error("user", "the status of the owner cannot be changed");
-    if (!state.messenger.member_of(chat, by).is_administrator() && (by != who || is.status != left))
+    if (!state.messenger.member_of(chat, by).is_administrator() &&
+        (by != user_id || membership.status != left))
         throw conflict_error("by", "is not an administrator");
-    if (by != who || state.messenger.member_of(chat, who).is_in_chat()) // leaving ends no ban
-        state.messenger.set_member(chat, who, is, by);
-    return control_response(
-        telegram_json(state.messenger).member_json(chat.id, who, state.messenger.member_of(chat, who)));
+    if (by != user_id || state.messenger.member_of(chat, user_id).is_in_chat()) // leaving ends no ban
+        state.messenger.set_member(chat, user_id, membership, by);
+    return control_response(telegram_json(state.messenger)
+            .member_json(chat.id, user_id, state.messenger.member_of(chat, user_id)));
 }
 
 telegram::chat& chat_by_link(world& state, const std::string& link)
@@ -166,11 +168,11 @@ http::response preview_invite_link(world& state, const http::request& request)
 http::response join_chat(world& state, const http::request& request)
 {
     fields body(request.body);
-    const auto& who = require_person(state, body);
+    const auto& user = require_person(state, body);
     const auto link = body.required_text("link");
     body.reject_unknown();
     auto& c = chat_by_link(state, link);
-    return control_response(json{{"chat", c.id}, {"outcome", state.messenger.join_by_link(c, who, link)}});
+    return control_response(json{{"chat", c.id}, {"outcome", state.messenger.join_by_link(c, user, link)}});
 }
 
 http::response resolve_request_as_user(world& state, const http::request& request)
@@ -191,13 +193,13 @@ http::response create_link_as_user(world& state, const http::request& request)
     link.url = absolute_url(request, "");
     link.creator = body.integer("by", 1, any_id).value_or(chat.owner);
     link.creates_join_request = body.flag("creates_join_request").value_or(false);
-    const auto wanted = body.text("link");
+    const auto link_url = body.text("link");
     body.reject_unknown();
-    if (wanted && wanted->find("/+") == std::string::npos)
+    if (link_url && link_url->find("/+") == std::string::npos)
         throw bad_field("link", "must be an invite link");
-    const auto& made = state.messenger.add_invite_link(chat, link);
-    chat.links.back().url = wanted.value_or(made.url);
-    return control_response(telegram_json(state.messenger).invite_link_json(made, made.creator), 201);
+    const auto& created = state.messenger.add_invite_link(chat, link);
+    chat.links.back().url = link_url.value_or(created.url);
+    return control_response(telegram_json(state.messenger).invite_link_json(created, created.creator), 201);
 }
 
 http::response revoke_link_as_user(world& state, const http::request& request)

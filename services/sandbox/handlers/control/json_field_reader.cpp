@@ -6,8 +6,8 @@ fields::fields(const std::string& body)
     : fields(body.empty() ? nlohmann::json::object() : nlohmann::json::parse(body, nullptr, false))
 {}
 
-fields::fields(nlohmann::json object, std::string inside)
-    : object_(std::move(object)), prefix_(std::move(inside))
+fields::fields(nlohmann::json object, std::string prefix)
+    : object_(std::move(object)), prefix_(std::move(prefix))
 {
     if (!object_.is_object())
         throw bad_field(prefix_.substr(0, prefix_.empty() ? 0 : prefix_.size() - 1), "must be a JSON object");
@@ -134,8 +134,8 @@ std::optional<std::string> fields::one_of(
     if (!word || std::ranges::count(accepted, *word) > 0)
         return word;
     std::string listed;
-    for (const auto known : accepted)
-        listed.append(listed.empty() ? "" : ", ").append(known.empty() ? "an empty string" : known);
+    for (const auto choice : accepted)
+        listed.append(listed.empty() ? "" : ", ").append(choice.empty() ? "an empty string" : choice);
     throw bad_field(path(name), "must be one of " + listed);
 }
 

@@ -34,7 +34,7 @@ class fields
 {
 public:
     explicit fields(const std::string& body); // an empty body is an empty object
-    explicit fields(nlohmann::json object, std::string inside = {});
+    explicit fields(nlohmann::json object, std::string prefix = {});
 
     bool has(const std::string& name) const { return object_.contains(name); }
     std::optional<std::int64_t> integer(
@@ -57,9 +57,9 @@ public:
     std::optional<E> choice(const std::string& name, const std::vector<E>& accepted = {})
     {
         std::vector<std::string_view> words;
-        for (const auto& known : base::enumerators<E>)
-            if (accepted.empty() || std::ranges::count(accepted, known.value) > 0)
-                words.push_back(known.name);
+        for (const auto& enumerator : base::enumerators<E>)
+            if (accepted.empty() || std::ranges::count(accepted, enumerator.value) > 0)
+                words.push_back(enumerator.name);
         const auto word = one_of(name, words);
         return word ? base::find_enum<E>(*word) : std::nullopt;
     }

@@ -20,15 +20,15 @@ http::response simulate_pass(world& state, const http::request& request)
     if (lesson_id.has_value() == step_id.has_value())
         throw bad_field("lesson", "either lesson or step is required");
     const auto at = state.now();
-    const auto done = lesson_id ? state.pass_lesson(classroom, user, *lesson_id, tries)
-                                : state.pass_step(classroom, user, *step_id, tries);
-    if (!done)
-        throw_field_error(done.error().code == grade_errc::unknown_student ? "user"
-                          : lesson_id                                      ? "lesson"
-                                                                           : "step",
-            done.error());
+    const auto result = lesson_id ? state.pass_lesson(classroom, user, *lesson_id, tries)
+                                  : state.pass_step(classroom, user, *step_id, tries);
+    if (!result)
+        throw_field_error(result.error().code == grade_errc::unknown_student ? "user"
+                          : lesson_id                                        ? "lesson"
+                                                                             : "step",
+            result.error());
     return control_response(
-        json{{"steps", done->steps}, {"lessons", done->lessons}, {"at", base::to_iso8601(at)}});
+        json{{"steps", result->steps}, {"lessons", result->lessons}, {"at", base::to_iso8601(at)}});
 }
 
 // {passes: [{user, lesson}…]} or every one of `users` × every one of `lessons`.
@@ -42,17 +42,17 @@ http::response simulate_many_passes(world& state, const http::request& request)
     body.reject_unknown();
     if (passes.empty() == (users.empty() || lessons.empty()))
         throw bad_field("passes", "either passes, or users and lessons are required");
-    std::vector<std::pair<std::int64_t, std::int64_t>> asked;
-    for (auto& one : passes) {
-        const auto user = one.required_integer("user", 1, any_id);
-        asked.emplace_back(user, one.required_integer("lesson", 1, any_id));
-        one.reject_unknown();
+    std::vector<std::pair<std::int64_t, std::int64_t>> requested_passes;
+    for (auto& item : passes) {
+        const auto user = item.required_integer("user", 1, any_id);
+        requested_passes.emplace_back(user, item.required_integer("lesson", 1, any_id));
+        item.reject_unknown();
     }
     for (const auto user : users)
         for (const auto lesson_id : lessons)
-            asked.emplace_back(user, lesson_id);
+            requested_passes.emplace_back(user, lesson_id);
     // Check all passes first, so that none is applied if one is invalid.
-    for (const auto& [user, lesson_id] : asked) {
+    for (const auto& [user, lesson_id] : requested_passes) {
         if (const auto* const e = classroom.grades.find_enrollment(user); e == nullptr || e->has_left)
             throw not_found_error("user", "not enrolled in this course: user " + std::to_string(user));
         const auto* const lesson = classroom.course.find_lesson(lesson_id);
@@ -64,11 +64,11 @@ http::response simulate_many_passes(world& state, const http::request& request)
     }
     const auto at = state.now();
     std::int64_t steps = 0, whole = 0;
-    for (const auto& [user, lesson_id] : asked) {
-        const auto done = state.pass_lesson(classroom, user, lesson_id, 1);
-        if (done) {
-            steps += done->steps;
-            whole += static_cast<std::int64_t>(done->lessons.size());
+    for (const auto& [user, lesson_id] : requested_passes) {
+        const auto result = state.pass_lesson(classroom, user, lesson_id, 1);
+        if (result) {
+            steps += result->steps;
+            whole += static_cast<std::int64_t>(result->lessons.size());
         }
     }
     return control_response(json{{"steps", steps}, {"lessons", whole}, {"at", base::to_iso8601(at)}});
@@ -81,11 +81,11 @@ http::response simulate_course_view(world& state, const http::request& request)
     const auto user = body.required_integer("user", 1, any_id);
     const auto failed_step = body.integer("failed_step", 1, any_id);
     body.reject_unknown();
-    const auto done = failed_step ? classroom.grades.fail_step(user, *failed_step, state.now())
-                                  : classroom.grades.record_view(user, state.now());
-    if (!done)
+    const auto result = failed_step ? classroom.grades.fail_step(user, *failed_step, state.now())
+                                    : classroom.grades.record_view(user, state.now());
+    if (!result)
         throw_field_error(
-            done.error().code == grade_errc::unknown_student ? "user" : "failed_step", done.error());
+            result.error().code == grade_errc::unknown_student ? "user" : "failed_step", result.error());
     return control_response(json{{"at", base::to_iso8601(state.now())}});
 }
 
@@ -96,20 +96,21 @@ http::response send_for_review(world& state, const http::request& request)
     const auto user = body.required_integer("user", 1, any_id);
     const auto step_id = body.required_integer("step", 1, any_id);
     body.reject_unknown();
-    if (const auto done = classroom.grades.send_for_review(user, step_id, state.now()); !done)
-        throw_field_error(done.error().code == grade_errc::unknown_student ? "user" : "step", done.error());
+    if (const auto result = classroom.grades.send_for_review(user, step_id, state.now()); !result)
+        throw_field_error(
+            result.error().code == grade_errc::unknown_student ? "user" : "step", result.error());
     return control_response(json{{"at", base::to_iso8601(state.now())}});
 }
 
 http::response list_passes(world& state, const http::request& request)
 {
-    const auto only = query_number(request, "course");
+    const auto course_filter = query_number(request, "course");
     const auto user = query_number(request, "user");
-    if (only)
-        require_classroom(state, only);
+    if (course_filter)
+        require_classroom(state, course_filter);
     auto out = json::array();
     for (const auto& classroom : state.classrooms()) {
-        if (only && classroom->course.id != *only)
+        if (course_filter && classroom->course.id != *course_filter)
             continue;
         for (const auto& pass : classroom->grades.passes()) {
             if (user && pass.user != *user)

@@ -51,7 +51,7 @@ json payment_summary_json(const world& state, const yookassa::payment& payment)
         {"metadata", payment.params.metadata}, {"created_at", base::to_iso8601(payment.created_at)},
         {"paid_at", time_or_null(payment.paid_at)}, {"reason", payment.cancel_reason},
         {"return_url", payment.params.return_url},
-        {"tells_shop", !state.yookassa.shops.at(payment.shop).webhook_url.empty()}};
+        {"has_webhook", !state.yookassa.shops.at(payment.shop).webhook_url.empty()}};
 }
 
 json payment_summary_json(const world& state, const crypto_pay::invoice& invoice)
@@ -63,7 +63,7 @@ json payment_summary_json(const world& state, const crypto_pay::invoice& invoice
         {"payer", invoice.payer == 0 ? "" : std::to_string(invoice.payer)},
         {"payload", invoice.params.payload}, {"created_at", base::to_iso8601(invoice.created_at)},
         {"paid_at", time_or_null(invoice.paid_at)}, {"return_url", invoice.params.button_url},
-        {"tells_shop", !state.crypto_pay.apps.at(invoice.app).webhook_url.empty()}};
+        {"has_webhook", !state.crypto_pay.apps.at(invoice.app).webhook_url.empty()}};
 }
 
 json payment_summary_json(const yookassa::refund& refund)
@@ -93,17 +93,17 @@ std::string currency_code(const stripe::session& session)
 
 json payment_summary_json(const world& state, const stripe::session& session)
 {
-    auto back = session.success_url;
+    auto return_url = session.success_url;
     constexpr std::string_view location = "{CHECKOUT_SESSION_ID}";
-    if (const auto at = back.find(location); at != back.npos)
-        back.replace(at, location.size(), session.id);
+    if (const auto offset = return_url.find(location); offset != return_url.npos)
+        return_url.replace(offset, location.size(), session.id);
     return json{{"provider", "stripe"}, {"payment", session.id}, {"payment_intent", session.intent},
         {"status", base::name_of(session.status)}, {"amount", format_decimal(session.amount, cent_digits)},
         {"currency", currency_code(session)}, {"returned", format_decimal(session.refunded, cent_digits)},
         {"title", session.title}, {"payer", session.email}, {"metadata", session.metadata},
         {"created_at", base::to_iso8601(session.created_at)}, {"paid_at", time_or_null(session.paid_at)},
-        {"reason", session.decline_code}, {"return_url", back}, {"cancel_url", session.cancel_url},
-        {"tells_shop", !state.stripe.accounts.at(session.account).webhook_url.empty()}};
+        {"reason", session.decline_code}, {"return_url", return_url}, {"cancel_url", session.cancel_url},
+        {"has_webhook", !state.stripe.accounts.at(session.account).webhook_url.empty()}};
 }
 
 json payment_summary_json(world& state, const stripe::reversal& reversal)
@@ -264,11 +264,11 @@ http::response refund_from_dashboard(world& state, const http::request& request)
                                     *payment.at_yookassa, *amount, "", {}, "cabinet")),
             201);
     }
-    catch (const yookassa::api_error& why) {
-        throw conflict_error("amount", why.what());
+    catch (const yookassa::api_error& error) {
+        throw conflict_error("amount", error.what());
     }
-    catch (const stripe::api_error& why) {
-        throw conflict_error("amount", why.what());
+    catch (const stripe::api_error& error) {
+        throw conflict_error("amount", error.what());
     }
 }
 
@@ -287,8 +287,8 @@ http::response dispute_payment(world& state, const http::request& request)
         return control_response(
             payment_summary_json(state, state.stripe.open_or_close_dispute(*payment.at_stripe, status)));
     }
-    catch (const stripe::api_error& why) {
-        throw conflict_error("status", why.what());
+    catch (const stripe::api_error& error) {
+        throw conflict_error("status", error.what());
     }
 }
 
@@ -301,17 +301,17 @@ http::response settle_refund(world& state, const http::request& request)
         state.stripe.settle_refund(*at_stripe, reason);
         return control_response(payment_summary_json(state, *at_stripe));
     }
-    auto* const one = state.yookassa.find_refund(request.path_parameters.at("refund"));
-    if (one == nullptr)
+    auto* const refund = state.yookassa.find_refund(request.path_parameters.at("refund"));
+    if (refund == nullptr)
         throw not_found_error("refund", "no such refund");
-    state.yookassa.settle_refund(*one, reason);
-    return control_response(payment_summary_json(*one));
+    state.yookassa.settle_refund(*refund, reason);
+    return control_response(payment_summary_json(*refund));
 }
 
 http::response forge_webhook(world& state, payment_webhooks& webhooks, const http::request& request)
 {
     const auto payment = find_any_payment(state, request);
-    if (!payment_summary_json(state, payment)["tells_shop"].get<bool>())
+    if (!payment_summary_json(state, payment)["has_webhook"].get<bool>())
         throw conflict_error("payment", "the shop has no webhook URL");
     if (payment.at_yookassa != nullptr)
         webhooks.send_forged_payment(*payment.at_yookassa);
@@ -343,9 +343,9 @@ http::response list_shops(world& state, const http::request&)
         json{{"yookassa", at_yookassa}, {"stripe", at_stripe}, {"crypto_pay", at_crypto_pay}});
 }
 
-std::string read_webhook_url(fields& body, const std::string& was)
+std::string read_webhook_url(fields& body, const std::string& current_url)
 {
-    const auto out = body.text("webhook_url").value_or(was);
+    const auto out = body.text("webhook_url").value_or(current_url);
     if (!out.empty() && !out.starts_with("http"))
         throw bad_field("webhook_url", "must be a URL, or an empty string for none");
     return out;
@@ -356,9 +356,9 @@ http::response set_yookassa_shop(world& state, const http::request& request)
 {
     fields body(request.body);
     const auto id = body.text("shop").value_or(yookassa::yookassa_shop::first_shop);
-    const auto known = state.yookassa.shops.find(id);
-    auto shop =
-        known == state.yookassa.shops.end() ? yookassa::shop{id, "test_" + id, "", true} : known->second;
+    const auto existing = state.yookassa.shops.find(id);
+    auto shop = existing == state.yookassa.shops.end() ? yookassa::shop{id, "test_" + id, "", true}
+                                                       : existing->second;
     shop.secret_key = body.text("secret_key").value_or(shop.secret_key);
     shop.webhook_url = read_webhook_url(body, shop.webhook_url);
     shop.sends_receipts = body.flag("receipts").value_or(shop.sends_receipts);
@@ -372,10 +372,10 @@ http::response set_stripe_account(world& state, const http::request& request)
 {
     fields body(request.body);
     const auto key = body.text("secret_key").value_or(stripe::stripe_checkout::first_key);
-    const auto known = state.stripe.accounts.find(key);
-    auto account = known == state.stripe.accounts.end()
+    const auto existing = state.stripe.accounts.find(key);
+    auto account = existing == state.stripe.accounts.end()
                        ? stripe::account{key, "", stripe::stripe_checkout::first_signing_secret}
-                       : known->second;
+                       : existing->second;
     account.webhook_url = read_webhook_url(body, account.webhook_url);
     account.secret_key = body.text("rotated_key").value_or(account.secret_key);
     account.signing_secret = body.text("signing_secret").value_or(account.signing_secret);
@@ -391,14 +391,14 @@ http::response set_crypto_pay_app(world& state, const http::request& request)
     const auto number = to_integer(std::string_view(token).substr(0, token.find(':')));
     if (!number || *number < 1 || token.find(':') == std::string::npos)
         throw bad_field("token", "must have the form ID:SECRET");
-    const auto* const known = state.crypto_pay.find_app(token);
-    if (known == nullptr && state.crypto_pay.apps.contains(*number))
+    const auto* const existing = state.crypto_pay.find_app(token);
+    if (existing == nullptr && state.crypto_pay.apps.contains(*number))
         throw conflict_error("token", "an app with this ID already exists");
-    const auto address = read_webhook_url(body, known == nullptr ? std::string() : known->webhook_url);
+    const auto address = read_webhook_url(body, existing == nullptr ? std::string() : existing->webhook_url);
     const auto transfers = body.flag("transfers");
     body.reject_unknown();
-    auto& app = known == nullptr ? state.crypto_pay.add_app(token, "App " + std::to_string(*number))
-                                 : state.crypto_pay.apps.at(*number);
+    auto& app = existing == nullptr ? state.crypto_pay.add_app(token, "App " + std::to_string(*number))
+                                    : state.crypto_pay.apps.at(*number);
     app.webhook_url = address;
     app.may_transfer = transfers.value_or(app.may_transfer);
     return list_shops(state, request);

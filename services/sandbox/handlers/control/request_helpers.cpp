@@ -47,9 +47,9 @@ catch (const bad_field& e) {
 std::vector<http::route> control_routes(world& state, const std::vector<control_route>& all)
 {
     std::vector<http::route> out;
-    for (const auto& one : all)
-        out.push_back({one.method, std::string("/control/") + one.path,
-            [&state, call = one.call](http::request& request) -> async::task<http::response> {
+    for (const auto& item : all)
+        out.push_back({item.method, std::string("/control/") + item.path,
+            [&state, call = item.call](http::request& request) -> async::task<http::response> {
                 co_return with_error_handling([&] { return call(state, request); });
             }});
     return out;

@@ -30,11 +30,11 @@ school read_school(const std::string& path)
     out.first_names = document.texts("first_names");
     out.last_names = document.texts("last_names");
     for (auto& item : document.objects("people")) {
-        auto& who = out.people.emplace_back();
-        who.id = item.required_integer("user", 1, any_id);
-        who.first_name = item.required_text("first_name");
-        who.last_name = item.required_text("last_name");
-        who.email = item.required_text("email");
+        auto& person = out.people.emplace_back();
+        person.id = item.required_integer("user", 1, any_id);
+        person.first_name = item.required_text("first_name");
+        person.last_name = item.required_text("last_name");
+        person.email = item.required_text("email");
     }
     for (auto& item : document.objects("courses")) {
         auto parsed = course::parse(item.required_text("outline"));

@@ -34,11 +34,11 @@ json checkout_json(const telegram::checkout& checkout)
 http::response pay_invoice(world& state, const http::request& request)
 {
     fields body(request.body);
-    const auto& who = require_person(state, body);
+    const auto& user = require_person(state, body);
     const auto slug = body.required_text("invoice");
     body.reject_unknown();
     return control_response(checkout_json(state.messenger.start_checkout(
-                                who, require_invoice(state, slug.substr(slug.find('$') + 1)))),
+                                user, require_invoice(state, slug.substr(slug.find('$') + 1)))),
         201);
 }
 
@@ -63,9 +63,9 @@ http::response renew_subscriptions(world& state, const http::request& request)
 http::response cancel_own_subscriptions(world& state, const http::request& request)
 {
     fields body(request.body);
-    const auto& who = require_person(state, body);
+    const auto& user = require_person(state, body);
     body.reject_unknown();
-    state.messenger.cancel_own_subscriptions(who);
+    state.messenger.cancel_own_subscriptions(user);
     return control_response(json::object());
 }
 

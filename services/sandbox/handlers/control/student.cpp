@@ -23,13 +23,13 @@ int count_passable_lessons(const course& outline)
     return out;
 }
 
-world::student_request parse_student_request(fields& body, const course& of)
+world::student_request parse_student_request(fields& body, const course& course)
 {
     world::student_request out;
-    out.klass = body.integer("klass", 1, any_id).value_or(0);
+    out.class_id = body.integer("klass", 1, any_id).value_or(0);
     out.is_teacher = body.flag("is_teacher").value_or(false);
     out.viewed = body.flag("viewed").value_or(false);
-    const auto all = count_passable_lessons(of);
+    const auto all = count_passable_lessons(course);
     if (const auto lessons = body.integer("passed_lessons", 0, all))
         out.passed_lessons = static_cast<int>(*lessons);
     if (const auto share = body.number("passed_share", 0, 1))
@@ -49,26 +49,26 @@ http::response add_students(world& state, const http::request& request)
     body.reject_unknown();
     if (count.has_value() == !list.empty())
         throw bad_field("count", "either count or list is required");
-    std::vector<world::student_request> asked;
+    std::vector<world::student_request> student_requests;
     for (auto& item : list) {
-        auto one = parse_student_request(item, classroom.course);
+        auto student_request = parse_student_request(item, classroom.course);
         if (!item.has("klass"))
-            one.klass = for_all.klass;
+            student_request.class_id = for_all.class_id;
         if (!item.has("passed_lessons") && !item.has("passed_share"))
-            one.passed_lessons = for_all.passed_lessons;
-        one.viewed = one.viewed || for_all.viewed;
-        one.user = item.integer("user", 1, any_id);
-        one.first_name = item.text("first_name").value_or("");
-        one.last_name = item.text("last_name").value_or("");
-        one.email = item.text("email").value_or("");
+            student_request.passed_lessons = for_all.passed_lessons;
+        student_request.viewed = student_request.viewed || for_all.viewed;
+        student_request.user = item.integer("user", 1, any_id);
+        student_request.first_name = item.text("first_name").value_or("");
+        student_request.last_name = item.text("last_name").value_or("");
+        student_request.email = item.text("email").value_or("");
         item.reject_unknown();
-        asked.push_back(std::move(one));
+        student_requests.push_back(std::move(student_request));
     }
     for (std::int64_t i = 0; i < count.value_or(0); ++i)
-        asked.push_back(for_all);
+        student_requests.push_back(for_all);
     auto students = json::array();
-    for (const auto& one : asked) {
-        const auto& e = state.add_student(classroom, one);
+    for (const auto& student_request : student_requests) {
+        const auto& e = state.add_student(classroom, student_request);
         students.push_back(json{{"user", e.person->id}, {"email", e.person->email},
             {"first_name", e.person->first_name}, {"last_name", e.person->last_name}});
     }
@@ -165,15 +165,15 @@ http::response update_student(world& state, const http::request& request)
 {
     fields body(request.body);
     auto& classroom = require_classroom(state, body);
-    gradebook::row_change asked;
-    asked.enrolled = body.flag("enrolled");
-    asked.is_teacher = body.flag("is_teacher");
-    asked.on_pages = body.flag("on_pages");
+    gradebook::row_change change;
+    change.enrolled = body.flag("enrolled");
+    change.is_teacher = body.flag("is_teacher");
+    change.on_pages = body.flag("on_pages");
     body.reject_unknown();
     const auto user = to_integer(request.path_parameters.at("user")).value_or(0);
-    const auto done = classroom.grades.update_enrollment(user, asked, state.now());
-    if (!done)
-        throw_field_error("user", done.error());
+    const auto result = classroom.grades.update_enrollment(user, change, state.now());
+    if (!result)
+        throw_field_error("user", result.error());
     const auto& e = *classroom.grades.find_enrollment(user);
     return control_response(json{{"user", user}, {"enrolled", !e.has_left}, {"is_teacher", e.is_teacher},
         {"on_pages", e.on_pages}, {"date_joined", base::to_iso8601(e.joined_at)}});

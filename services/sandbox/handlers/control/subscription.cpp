@@ -40,10 +40,10 @@ http::response add_subscription(world& state, const http::request& request)
     auto& project = project_of(state, require_classroom(state, body));
     subscription subscription;
     subscription.code = body.required_text("code");
-    const bool fits =
+    const bool is_valid_code =
         subscription.code.size() == 8 &&
         std::ranges::all_of(subscription.code, [](unsigned char ch) { return std::isalnum(ch) != 0; });
-    if (!fits)
+    if (!is_valid_code)
         throw bad_field("code", "must be 8 characters [A-Za-z0-9]");
     subscription.name = body.text("name").value_or(subscription.code);
     const auto kind = body.one_of("kind", {"group", "single"}).value_or("group");
@@ -67,18 +67,18 @@ http::response set_video(world& state, const http::request& request)
 {
     fields body(request.body);
     auto& project = project_of(state, require_classroom(state, body));
-    const auto wanted = body.required_choice<video_state>("state");
+    const auto new_state = body.required_choice<video_state>("state");
     body.reject_unknown();
     const auto& code = request.path_parameters.at("code");
-    const auto* const known = project.find_media(code);
+    const auto* const existing = project.find_media(code);
     auto video =
-        known != nullptr ? *known : media_item{.code = code, .title = code, .created_at = state.now()};
-    video.is_processed = wanted == video_state::ready;
-    if (wanted == video_state::deleted)
+        existing != nullptr ? *existing : media_item{.code = code, .title = code, .created_at = state.now()};
+    video.is_processed = new_state == video_state::ready;
+    if (new_state == video_state::deleted)
         project.remove_media(code);
     else
         project.add_media(std::move(video));
-    return control_response(json{{"media", code}, {"state", base::name_of(wanted)}});
+    return control_response(json{{"media", code}, {"state", base::name_of(new_state)}});
 }
 
 http::response rotate_key(world& state, const http::request& request)

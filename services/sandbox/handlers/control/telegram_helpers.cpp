@@ -38,14 +38,14 @@ telegram::chat& require_group(world& state, std::int64_t id)
     return *chat;
 }
 
-telegram::chat& resolve_chat(world& state, fields& body, const telegram::account& who)
+telegram::chat& resolve_chat(world& state, fields& body, const telegram::account& user)
 {
     const auto id = body.integer("chat", -any_id, -1);
     auto& peer_bot = require_bot(state, body);
     if (!id)
-        return state.messenger.ensure_private_chat(who, peer_bot);
+        return state.messenger.ensure_private_chat(user, peer_bot);
     auto& chat = require_group(state, *id);
-    if (!state.messenger.member_of(chat, who.id).is_in_chat())
+    if (!state.messenger.member_of(chat, user.id).is_in_chat())
         throw conflict_error("user", "not in this group");
     if (chat.upgraded_to != 0)
         throw conflict_error(

@@ -12,7 +12,7 @@ telegram::bot& require_bot(world& state, std::optional<std::int64_t> id); // nul
 telegram::bot& require_bot(world& state, fields& body);
 telegram::chat& require_group(world& state, std::int64_t id);
 // The group in `chat`, else the person's chat with the bot.
-telegram::chat& resolve_chat(world& state, fields& body, const telegram::account& who);
+telegram::chat& resolve_chat(world& state, fields& body, const telegram::account& user);
 
 nlohmann::ordered_json json_of(const telegram::button_press& press);
 

@@ -41,8 +41,8 @@ std::vector<std::string> read_list(const crypto_pay_arguments& input, const std:
     if (text.starts_with('['))
         throw crypto_pay::api_error(500, "APP_ERROR");
     if (!text.empty())
-        for (const auto one : split(text, ','))
-            out.emplace_back(one);
+        for (const auto item : split(text, ','))
+            out.emplace_back(item);
     return out;
 }
 
@@ -94,8 +94,8 @@ json create_invoice(
         if (!usd_rate_of(crypto_pay::assets(), asset))
             throw bad_argument("UNSUPPORTED_ASSET");
     if (out.is_fiat && out.accepted.empty())
-        for (const auto& known : crypto_pay::assets())
-            out.accepted.emplace_back(known.code);
+        for (const auto& asset : crypto_pay::assets())
+            out.accepted.emplace_back(asset.code);
     out.description = read_bounded_text(input, "description", 1024, "DESCRIPTION_TOO_LONG");
     out.hidden_message = read_bounded_text(input, "hidden_message", 2048, "HIDDEN_MESSAGE_TOO_LONG");
     out.payload = read_bounded_text(input, "payload", 4096, "PAYLOAD_TOO_LONG");
@@ -141,13 +141,13 @@ json get_invoices(world& state, crypto_pay::app& by, const http::request&, const
     const auto status = base::find_enum<invoice_status>(input.text("status"));
     if (!input.text("status").empty() && status != invoice_status::active && status != invoice_status::paid)
         throw bad_argument("STATUS_INVALID");
-    const auto is_among = [](const std::vector<std::string>& wanted, const std::string& one) {
-        return wanted.empty() || std::ranges::find(wanted, one) != wanted.end();
+    const auto matches_filter = [](const std::vector<std::string>& filter, const std::string& value) {
+        return filter.empty() || std::ranges::find(filter, value) != filter.end();
     };
     return page_newest_first(state.crypto_pay.invoices(), input, [&](const crypto_pay::invoice& invoice) {
-        return invoice.app == by.id && is_among(ids, std::to_string(invoice.id)) &&
-               (!status || invoice.status == status) && is_among(assets, invoice.params.currency) &&
-               is_among(fiats, invoice.params.currency); // no code is both an asset and a fiat currency
+        return invoice.app == by.id && matches_filter(ids, std::to_string(invoice.id)) &&
+               (!status || invoice.status == status) && matches_filter(assets, invoice.params.currency) &&
+               matches_filter(fiats, invoice.params.currency); // no code is both an asset and a fiat currency
     });
 }
 
@@ -167,8 +167,8 @@ json send_coins(world& state, crypto_pay::app& by, const http::request&, const c
     if (out.spend_id.empty())
         throw bad_argument("SPEND_ID_REQUIRED");
     out.comment = read_bounded_text(input, "comment", 1024, "COMMENT_TOO_LONG");
-    const auto* const to = state.find_telegram_account(out.user);
-    if (to == nullptr || to->is_bot)
+    const auto* const recipient = state.find_telegram_account(out.user);
+    if (recipient == nullptr || recipient->is_bot)
         throw bad_argument("USER_NOT_FOUND");
     out.amount = read_coins(input, "amount");
     return json_of(state.crypto_pay.create_transfer(by, std::move(out)));
@@ -222,8 +222,8 @@ try {
         json{{"ok", true},
             {"result", method->second(state, *by, request, crypto_pay_arguments::from_request(request))}});
 }
-catch (const crypto_pay::api_error& why) {
-    return crypto_pay_error(why.code, why.what());
+catch (const crypto_pay::api_error& error) {
+    return crypto_pay_error(error.code, error.what());
 }
 catch (const telegram::api_error&) { // the arguments can't be parsed
     return crypto_pay_error(400, "BAD_REQUEST");

@@ -40,13 +40,13 @@ public:
         }
     }
 
-    void fill_rectangle(int left, int top, int width, int height, const colour& of)
+    void fill_rectangle(int left, int top, int width, int height, const colour& fill)
     {
         for (int y = std::max(0, top); y < std::min(image_.height, top + height); ++y)
             for (int x = std::max(0, left); x < std::min(image_.width, left + width); ++x)
                 for (std::size_t c = 0; c < 3; ++c)
                     image_.rgba[static_cast<std::size_t>(y * image_.width + x) * 4 + c] =
-                        static_cast<std::uint8_t>(of[c]);
+                        static_cast<std::uint8_t>(fill[c]);
     }
 
     const images::bitmap& image() const { return image_; }
@@ -64,12 +64,12 @@ std::string generate_placeholder_image(std::uint64_t seed, int width, int height
         return static_cast<int>(random.next() % static_cast<std::uint64_t>(max_value));
     };
     const double angle = below(360) / 360.0;
-    canvas on(width, height, colour_from_hue(angle, 0.95), colour_from_hue(angle + 0.12, 0.55));
+    canvas image(width, height, colour_from_hue(angle, 0.95), colour_from_hue(angle + 0.12, 0.55));
     const int unit = height / 18;
     const int left = width / 7;
     const int inner = width - 2 * left;
-    on.fill_rectangle(left, 3 * unit, inner, 12 * unit, {24, 28, 38});
-    on.fill_rectangle(left, 3 * unit, inner, unit, {44, 50, 64});
+    image.fill_rectangle(left, 3 * unit, inner, 12 * unit, {24, 28, 38});
+    image.fill_rectangle(left, 3 * unit, inner, unit, {44, 50, 64});
     int indent = 0;
     for (int line = 0; line < 6; ++line) {
         int x = left + unit + indent * unit;
@@ -77,13 +77,13 @@ std::string generate_placeholder_image(std::uint64_t seed, int width, int height
             const int length = std::min(unit + below(inner / 4), left + inner - unit - x);
             if (length <= 0)
                 break;
-            on.fill_rectangle(x, (5 + line) * unit + line * unit / 2, length, unit / 2,
+            image.fill_rectangle(x, (5 + line) * unit + line * unit / 2, length, unit / 2,
                 colour_from_hue(angle + 0.2 * below(5), 0.9));
             x += length + unit / 2;
         }
         indent = std::clamp(indent + below(3) - 1, 0, 3);
     }
-    return images::encode_jpeg(on.image(), {width, height, 200'000});
+    return images::encode_jpeg(image.image(), {width, height, 200'000});
 }
 
 std::string absolute_url(const http::request& request, const std::string& path)

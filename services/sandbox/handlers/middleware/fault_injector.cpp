@@ -38,10 +38,10 @@ http::response proxy_error_page(int status, const std::string& title)
         "text/html");
 }
 
-http::response aborted_response(http::abort_kind how)
+http::response aborted_response(http::abort_kind kind)
 {
     http::response out;
-    out.abort = how;
+    out.abort = kind;
     return out;
 }
 
@@ -156,17 +156,17 @@ struct fault_injector::impl : std::enable_shared_from_this<fault_injector::impl>
     // Streams the body in small chunks.
     void throttle_body(http::response& response, std::size_t bytes_per_second)
     {
-        static constexpr std::chrono::milliseconds beat{50};
+        static constexpr std::chrono::milliseconds chunk_interval{50};
         const std::size_t chunk = std::max<std::size_t>(1, bytes_per_second / 20);
         auto body = std::make_shared<const std::string>(std::move(response.body));
         response.body.clear();
         response.stream = [self = shared_from_this(), body, chunk](
                               http::stream_writer& out) -> async::task<void> {
-            for (std::size_t at = 0; at < body->size(); at += chunk) {
-                const bool is_read = co_await out.write(std::string_view(*body).substr(at, chunk));
+            for (std::size_t offset = 0; offset < body->size(); offset += chunk) {
+                const bool is_read = co_await out.write(std::string_view(*body).substr(offset, chunk));
                 if (!is_read)
                     co_return;
-                const auto ended = co_await self->waiting.wait(beat);
+                const auto ended = co_await self->waiting.wait(chunk_interval);
                 if (ended == wait_registry::outcome::stopped)
                     co_return;
             }
@@ -275,7 +275,7 @@ async::task<http::response> fault_injector::handle_async(
 {
     const auto self = impl_; // the server may finish calls after the fault injector is destroyed
     auto& state = self->state;
-    const auto arrived = std::chrono::steady_clock::now();
+    const auto arrived_at = std::chrono::steady_clock::now();
 
     call entry;
     entry.target = service;
@@ -335,7 +335,7 @@ async::task<http::response> fault_injector::handle_async(
     entry.failed = info.failed;
     entry.status = out.abort == http::abort_kind::before_head ? 0 : out.status;
     entry.micros =
-        std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - arrived)
+        std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - arrived_at)
             .count();
     state.calls.record_finished_call(std::move(entry));
     if (state.settings.bytes_per_second > 0 && out.abort == http::abort_kind::none && !out.body.empty())
@@ -343,9 +343,9 @@ async::task<http::response> fault_injector::handle_async(
     co_return out;
 }
 
-void gzip_if_accepted(http::response& response, const http::request& to, bool enabled)
+void gzip_if_accepted(http::response& response, const http::request& request, bool enabled)
 {
-    if (!enabled || to.headers.get("Accept-Encoding").value_or("").find("gzip") == std::string::npos)
+    if (!enabled || request.headers.get("Accept-Encoding").value_or("").find("gzip") == std::string::npos)
         return;
     z_stream stream{};
     constexpr int gzip_window = 15 + 16;
@@ -356,10 +356,10 @@ void gzip_if_accepted(http::response& response, const http::request& to, bool en
     stream.avail_in = static_cast<uInt>(response.body.size());
     stream.next_out = reinterpret_cast<Bytef*>(packed.data());
     stream.avail_out = static_cast<uInt>(packed.size());
-    const int done = deflate(&stream, Z_FINISH);
+    const int status = deflate(&stream, Z_FINISH);
     packed.resize(stream.total_out);
     deflateEnd(&stream);
-    if (done != Z_STREAM_END)
+    if (status != Z_STREAM_END)
         throw std::runtime_error("deflate failed");
     response.body = std::move(packed);
     response.headers.set("Content-Encoding", "gzip");

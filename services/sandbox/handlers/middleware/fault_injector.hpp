@@ -33,7 +33,7 @@ public:
     explicit fault_injector(world& state);
     ~fault_injector() override;
 
-    std::string_view name() const override { return "stage"; }
+    std::string_view name() const override { return "fault_injector"; }
     async::task<void> start() override;
     async::task<void> stop() override;
     async::health check() const override { return {}; }
@@ -55,6 +55,6 @@ private:
 };
 
 // Compresses with zlib level 1 where the caller takes gzip and the setting is on.
-void gzip_if_accepted(http::response& response, const http::request& to, bool enabled);
+void gzip_if_accepted(http::response& response, const http::request& request, bool enabled);
 
 } // namespace coursegate::sandbox

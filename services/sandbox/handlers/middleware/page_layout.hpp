@@ -8,17 +8,18 @@
 
 namespace coursegate::sandbox {
 
-// `whose`: "Stepik", "Telegram". `inside` is HTML.
+// `service_name`: "Stepik", "Telegram". `content` is HTML.
 inline http::response render_in_layout(
-    const std::string& whose, const std::string& heading, const std::string& inside)
+    const std::string& service_name, const std::string& heading, const std::string& content)
 {
     return http::response::html(200,
         "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">"
         "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">"
         "<meta name=\"color-scheme\" content=\"light dark\"><link rel=\"icon\" href=\"/page/icon.svg\">"
         "<link rel=\"stylesheet\" href=\"/page/page.css\"><title>" +
-            whose + "</title></head><body class=\"own\"><header class=\"bar\"><div class=\"brand\"><h1>" +
-            heading + "</h1><p>" + whose + " is simulated by the sandbox.</p></div></header><main>" + inside +
+            service_name +
+            "</title></head><body class=\"own\"><header class=\"bar\"><div class=\"brand\"><h1>" + heading +
+            "</h1><p>" + service_name + " is simulated by the sandbox.</p></div></header><main>" + content +
             "</main></body></html>");
 }
 

@@ -49,10 +49,10 @@ async::task<wait_registry::outcome> wait_registry::wait(std::chrono::millisecond
     if (max_wait.count() <= 0)
         co_return outcome::timed_out;
     const auto executor = co_await asio::this_coro::executor;
-    impl::waiter mine(self->all, std::move(key), executor, max_wait);
-    const auto [ec] = co_await mine.timer.async_wait(asio::as_tuple(asio::use_awaitable));
-    static_cast<void>(ec); // the outcome is in `mine`
-    co_return mine.outcome;
+    impl::waiter waiter(self->all, std::move(key), executor, max_wait);
+    const auto [ec] = co_await waiter.timer.async_wait(asio::as_tuple(asio::use_awaitable));
+    static_cast<void>(ec); // the outcome is in `waiter`
+    co_return waiter.outcome;
 }
 
 void wait_registry::notify(const std::string& key)

@@ -49,15 +49,15 @@ http::response scripted_error(std::string_view path, const model::scripted_respo
 // Names what the API would refuse in the request; empty if nothing.
 std::string find_invalid_field(const http::request& request, const nlohmann::json& body)
 {
-    const auto has = [&](const char* name, nlohmann::json::value_t type) {
+    const auto has_field = [&](const char* name, nlohmann::json::value_t type) {
         return body.contains(name) && body[name].type() == type && body[name] != "" && !body[name].empty();
     };
     using type = nlohmann::json::value_t;
-    if (!has("model", type::string))
+    if (!has_field("model", type::string))
         return "model";
     if (request.path.ends_with("/generations"))
-        return has("prompt", type::string) ? "" : "prompt";
-    if (!has("messages", type::array))
+        return has_field("prompt", type::string) ? "" : "prompt";
+    if (!has_field("messages", type::array))
         return "messages";
     for (const auto& m : body["messages"])
         if (!m.contains("role") || !m.contains("content") ||
@@ -67,7 +67,7 @@ std::string find_invalid_field(const http::request& request, const nlohmann::jso
         return "";
     if (!request.headers.get("anthropic-version"))
         return "anthropic-version";
-    if (!has("max_tokens", type::number_unsigned))
+    if (!has_field("max_tokens", type::number_unsigned))
         return "max_tokens";
     return body.contains("temperature") ? "temperature" : "";
 }
@@ -96,21 +96,21 @@ nlohmann::ordered_json model_reply(const http::request& request, const std::stri
 {
     using json = nlohmann::ordered_json;
     const bool is_cut = next.ending == "cut";
-    const bool refuses = next.ending == "refusal";
+    const bool is_refusal = next.ending == "refusal";
     const auto text =
-        next.text.value_or(refuses ? "I can't help with that." : default_post_text(request.body));
+        next.text.value_or(is_refusal ? "I can't help with that." : default_post_text(request.body));
     const auto tokens_in = request.body.size() / 4;
     const auto tokens_out = text.size() / 4;
     if (is_anthropic(request.path))
         return {{"id", "msg_sandbox"}, {"type", "message"}, {"role", "assistant"}, {"model", name},
             {"content", json::array({{{"type", "text"}, {"text", text}}})},
-            {"stop_reason", is_cut    ? "max_tokens"
-                            : refuses ? "refusal"
-                                      : "end_turn"},
+            {"stop_reason", is_cut       ? "max_tokens"
+                            : is_refusal ? "refusal"
+                                         : "end_turn"},
             {"stop_sequence", nullptr},
             {"usage", {{"input_tokens", tokens_in}, {"output_tokens", tokens_out}}}};
-    const json message{{"role", "assistant"}, {"content", refuses ? json() : json(text)},
-        {"refusal", refuses ? json(text) : json()}};
+    const json message{{"role", "assistant"}, {"content", is_refusal ? json() : json(text)},
+        {"refusal", is_refusal ? json(text) : json()}};
     return {{"id", "chatcmpl-sandbox"}, {"object", "chat.completion"}, {"created", now}, {"model", name},
         {"choices", json::array({{{"index", 0}, {"message", message},
                         {"finish_reason", is_cut ? "length" : "stop"}}})},
@@ -149,8 +149,8 @@ http::response handle_model_request(world& state, const http::request& request)
     if (state.model.requests.size() > 2'000)
         state.model.requests.pop_front();
     model::scripted_response next;
-    const auto found = std::ranges::find_if(
-        state.model.responses, [&](const auto& a) { return request.body.find(a.when) != std::string::npos; });
+    const auto found = std::ranges::find_if(state.model.responses,
+        [&](const auto& a) { return request.body.find(a.trigger) != std::string::npos; });
     if (found != state.model.responses.end()) {
         next = std::move(*found);
         state.model.responses.erase(found);

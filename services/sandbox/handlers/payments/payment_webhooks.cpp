@@ -43,28 +43,29 @@ std::string delivery_wait_key(target by)
     return "webhook from " + std::string(base::name_of(by));
 }
 
-webhook_request make_webhook(const yookassa::shop& to, std::string_view event, const json& object)
+webhook_request make_webhook(const yookassa::shop& shop, std::string_view event, const json& object)
 {
-    return {to.webhook_url, json{{"type", "notification"}, {"event", event}, {"object", object}}.dump(), ""};
+    return {
+        shop.webhook_url, json{{"type", "notification"}, {"event", event}, {"object", object}}.dump(), ""};
 }
 
 webhook_request make_webhook(
-    const crypto_pay::app& to, const std::string& key, const json& invoice, base::time_point now)
+    const crypto_pay::app& app, const std::string& key, const json& invoice, base::time_point now)
 {
     const auto body = json{{"update_id", invoice["invoice_id"]}, {"update_type", "invoice_paid"},
         {"request_date", to_iso8601_millis(now)},
         {"payload",
             invoice}}.dump();
-    return {to.webhook_url, body, base::to_hex(base::hmac_sha256(base::sha256(key), body))};
+    return {app.webhook_url, body, base::to_hex(base::hmac_sha256(base::sha256(key), body))};
 }
 
 webhook_request make_forged_webhook(const world& state, yookassa::payment payment)
 {
-    const auto& to = state.yookassa.shops.at(payment.shop);
+    const auto& shop = state.yookassa.shops.at(payment.shop);
     payment.state = yookassa::state::succeeded;
     payment.paid_at = payment.captured_at = state.now();
     payment.amount *= 10;
-    return make_webhook(to, "payment.succeeded", json_of(payment, to));
+    return make_webhook(shop, "payment.succeeded", json_of(payment, shop));
 }
 
 webhook_request make_forged_webhook(const world& state, crypto_pay::invoice invoice)
@@ -74,28 +75,28 @@ webhook_request make_forged_webhook(const world& state, crypto_pay::invoice invo
     invoice.paid_asset = invoice.params.is_fiat ? invoice.params.accepted.front() : invoice.params.currency;
     invoice.params.amount *= 10;
     invoice.paid_amount = invoice.params.amount;
-    const auto& to = state.crypto_pay.apps.at(invoice.app);
-    return make_webhook(to, "another token", json_of(invoice), state.now());
+    const auto& app = state.crypto_pay.apps.at(invoice.app);
+    return make_webhook(app, "another token", json_of(invoice), state.now());
 }
 
 webhook_request make_webhook(
-    const stripe::account& to, std::string_view event, const json& object, base::time_point now)
+    const stripe::account& account, std::string_view event, const json& object, base::time_point now)
 {
     // With Stripe's indentation, which breaks a shop that verifies JSON that it has re-serialised.
-    return {to.webhook_url,
-        stripe_event(event, object, now, stripe::is_live_key(to.secret_key))
+    return {account.webhook_url,
+        stripe_event(event, object, now, stripe::is_live_key(account.secret_key))
             .dump(2, ' ', false, json::error_handler_t::replace),
-        "", to.signing_secret};
+        "", account.signing_secret};
 }
 
 webhook_request make_forged_webhook(const world& state, stripe::session session)
 {
-    auto to = state.stripe.accounts.at(session.account);
-    to.signing_secret = "whsec_another";
+    auto account = state.stripe.accounts.at(session.account);
+    account.signing_secret = "whsec_another";
     session.status = stripe::session_status::complete;
     session.paid_at = state.now();
     session.amount *= 10;
-    return make_webhook(to, "checkout.session.completed", json_of(session), state.now());
+    return make_webhook(account, "checkout.session.completed", json_of(session), state.now());
 }
 
 } // namespace
@@ -118,65 +119,66 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
     }
 
     // `forged` makes the additional webhook for the fault webhook_forged.
-    void dispatch_with_faults(const std::shared_ptr<webhook_delivery>& about, const webhook_request& webhook,
-        const std::function<webhook_request()>& forged)
+    void dispatch_with_faults(const std::shared_ptr<webhook_delivery>& delivery,
+        const webhook_request& webhook, const std::function<webhook_request()>& forged)
     {
-        const auto fault = state.faults.pick_webhook_fault(about->provider, about->event);
+        const auto fault = state.faults.pick_webhook_fault(delivery->provider, delivery->event);
         const auto kind = fault ? std::optional(fault->kind) : std::nullopt;
-        about->fault = fault ? base::name_of(fault->kind) : "";
+        delivery->fault = fault ? base::name_of(fault->kind) : "";
         if (kind == fault_kind::webhook_lost)
             return;
         if (kind == fault_kind::webhook_forged)
-            send_forged(about->provider, about->object, forged());
+            send_forged(delivery->provider, delivery->object, forged());
         if (kind == fault_kind::webhook_doubled)
-            spawn_sending(log_delivery(about->provider, about->event, about->object), webhook, std::nullopt);
-        spawn_sending(about, webhook, fault);
+            spawn_sending(
+                log_delivery(delivery->provider, delivery->event, delivery->object), webhook, std::nullopt);
+        spawn_sending(delivery, webhook, fault);
     }
 
     void send_forged(target by, const std::string& object, const webhook_request& webhook)
     {
-        const auto about = log_delivery(by, "forged", object);
-        about->fault = base::name_of(fault_kind::webhook_forged);
+        const auto delivery = log_delivery(by, "forged", object);
+        delivery->fault = base::name_of(fault_kind::webhook_forged);
         running.spawn("forged webhook",
-            [self = shared_from_this(), about, webhook] { return self->send_once(about, webhook); });
+            [self = shared_from_this(), delivery, webhook] { return self->send_once(delivery, webhook); });
     }
 
-    void spawn_sending(const std::shared_ptr<webhook_delivery>& about, const webhook_request& webhook,
+    void spawn_sending(const std::shared_ptr<webhook_delivery>& delivery, const webhook_request& webhook,
         const std::optional<fault_rule>& fault)
     {
-        running.spawn("payment webhook", [self = shared_from_this(), about, webhook, fault] {
-            return self->send_with_retries(about, webhook, fault);
+        running.spawn("payment webhook", [self = shared_from_this(), delivery, webhook, fault] {
+            return self->send_with_retries(delivery, webhook, fault);
         });
     }
 
     async::task<void> send_with_retries(
-        std::shared_ptr<webhook_delivery> about, webhook_request webhook, std::optional<fault_rule> fault)
+        std::shared_ptr<webhook_delivery> delivery, webhook_request webhook, std::optional<fault_rule> fault)
     {
         const auto kind = fault ? fault->kind : fault_kind::latency;
-        auto how = wait_registry::outcome::timed_out;
+        auto outcome = wait_registry::outcome::timed_out;
         if (kind == fault_kind::webhook_delayed)
-            how = co_await waiting.wait(std::chrono::milliseconds(fault->millis.value_or(1000)));
+            outcome = co_await waiting.wait(std::chrono::milliseconds(fault->millis.value_or(1000)));
         if (kind == fault_kind::webhook_reordered)
-            how = co_await waiting.wait(reorder_timeout, delivery_wait_key(about->provider));
-        if (how == wait_registry::outcome::stopped)
+            outcome = co_await waiting.wait(reorder_timeout, delivery_wait_key(delivery->provider));
+        if (outcome == wait_registry::outcome::stopped)
             co_return;
         if (kind == fault_kind::webhook_truncated) {
             auto half = webhook;
             half.body.resize(half.body.size() / 2);
-            co_await send_once(about, half);
+            co_await send_once(delivery, half);
         }
 
         std::chrono::milliseconds pause(state.settings.webhook_retry_ms);
-        while (about->status != 200 && !are_retries_exhausted(*about)) {
-            if (about->tries > 0) {
-                how = co_await waiting.wait(pause);
-                if (how == wait_registry::outcome::stopped)
+        while (delivery->status != 200 && !are_retries_exhausted(*delivery)) {
+            if (delivery->tries > 0) {
+                outcome = co_await waiting.wait(pause);
+                if (outcome == wait_registry::outcome::stopped)
                     co_return;
                 pause = std::min(pause * 2, max_retry_delay);
             }
-            co_await send_once(about, webhook);
+            co_await send_once(delivery, webhook);
         }
-        waiting.notify(delivery_wait_key(about->provider));
+        waiting.notify(delivery_wait_key(delivery->provider));
     }
 
     bool are_retries_exhausted(const webhook_delivery& delivery)
@@ -190,7 +192,7 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
                                                           : yookassa_retry_window);
     }
 
-    async::task<void> send_once(std::shared_ptr<webhook_delivery> about, webhook_request webhook)
+    async::task<void> send_once(std::shared_ptr<webhook_delivery> delivery, webhook_request webhook)
     {
         http::client_request request;
         request.method = "POST";
@@ -206,16 +208,16 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
         }
         request.body = webhook.body;
         request.deadline = std::chrono::seconds(30);
-        ++about->tries;
+        ++delivery->tries;
         const auto response = co_await client.send(std::move(request));
-        about->status = response ? response->status : 0;
+        delivery->status = response ? response->status : 0;
     }
 
-    async::task<void> run_after(std::chrono::milliseconds wait, std::function<void()> what)
+    async::task<void> run_after(std::chrono::milliseconds wait, std::function<void()> callback)
     {
-        const auto how = co_await waiting.wait(wait);
-        if (how == wait_registry::outcome::timed_out)
-            what();
+        const auto outcome = co_await waiting.wait(wait);
+        if (outcome == wait_registry::outcome::timed_out)
+            callback();
     }
 
     void on_provider_event(std::string_view event, std::string_view object)
@@ -224,32 +226,32 @@ struct payment_webhooks::impl : std::enable_shared_from_this<payment_webhooks::i
         const auto* const refund = is_refund ? state.yookassa.find_refund(object) : nullptr;
         const auto& payment =
             *state.yookassa.find_payment(is_refund ? std::string_view(refund->payment) : object);
-        const auto& to = state.yookassa.shops.at(payment.shop);
-        if (to.webhook_url.empty())
+        const auto& shop = state.yookassa.shops.at(payment.shop);
+        if (shop.webhook_url.empty())
             return;
         dispatch_with_faults(log_delivery(target::yookassa, event, object),
-            make_webhook(to, event, is_refund ? json_of(*refund) : json_of(payment, to)),
+            make_webhook(shop, event, is_refund ? json_of(*refund) : json_of(payment, shop)),
             [&] { return make_forged_webhook(state, payment); });
     }
 
     void on_provider_event(const crypto_pay::invoice& invoice)
     {
-        const auto& to = state.crypto_pay.apps.at(invoice.app);
-        if (!to.webhook_url.empty())
+        const auto& app = state.crypto_pay.apps.at(invoice.app);
+        if (!app.webhook_url.empty())
             dispatch_with_faults(log_delivery(target::crypto_pay, "invoice_paid", std::to_string(invoice.id)),
-                make_webhook(to, to.token, json_of(invoice), state.now()),
+                make_webhook(app, app.token, json_of(invoice), state.now()),
                 [&] { return make_forged_webhook(state, invoice); });
     }
 
     void on_provider_event(
         std::string_view event, const stripe::session& session, const stripe::reversal* reversal)
     {
-        const auto& to = state.stripe.accounts.at(session.account);
-        if (!to.webhook_url.empty())
+        const auto& account = state.stripe.accounts.at(session.account);
+        if (!account.webhook_url.empty())
             dispatch_with_faults(
                 log_delivery(target::stripe, event, reversal != nullptr ? reversal->id : session.id),
-                make_webhook(to, event, reversal != nullptr ? json_of(*reversal, session) : json_of(session),
-                    state.now()),
+                make_webhook(account, event,
+                    reversal != nullptr ? json_of(*reversal, session) : json_of(session), state.now()),
                 [&] { return make_forged_webhook(state, session); });
     }
 
@@ -306,10 +308,10 @@ void payment_webhooks::send_forged_payment(const stripe::session& session)
     impl_->send_forged(target::stripe, session.id, make_forged_webhook(impl_->state, session));
 }
 
-void payment_webhooks::run_later(std::chrono::milliseconds wait, std::function<void()> what)
+void payment_webhooks::run_later(std::chrono::milliseconds wait, std::function<void()> callback)
 {
     impl_->running.spawn("delayed payment",
-        [self = impl_, wait, what = std::move(what)] { return self->run_after(wait, what); });
+        [self = impl_, wait, callback = std::move(callback)] { return self->run_after(wait, callback); });
 }
 
 } // namespace coursegate::sandbox

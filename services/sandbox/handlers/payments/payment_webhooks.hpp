@@ -31,8 +31,8 @@ public:
     void send_forged_payment(const crypto_pay::invoice& invoice);
     void send_forged_payment(const stripe::session& session);
 
-    // Runs `what` after `wait`, to simulate a slow bank. It is dropped if the sandbox stops first.
-    void run_later(std::chrono::milliseconds wait, std::function<void()> what);
+    // Runs `callback` after `wait`, to simulate a slow bank. It is dropped if the sandbox stops first.
+    void run_later(std::chrono::milliseconds wait, std::function<void()> callback);
 
 private:
     struct impl;

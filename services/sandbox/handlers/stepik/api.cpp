@@ -53,10 +53,10 @@ struct stepik_api::impl
         if (auto out = respond_by_ids(request, state.settings, "sections", print))
             return std::move(*out);
         std::vector<std::int64_t> all;
-        const auto of = query_integer(request, "course");
+        const auto course_id = query_integer(request, "course");
         for (const auto& entry : state.classrooms())
             for (const auto& s : entry->course.sections())
-                if (!of || *of == entry->course.id)
+                if (!course_id || *course_id == entry->course.id)
                     all.push_back(s.id);
         return paginated_response(request, state.settings, "sections", all, print);
     }
@@ -67,12 +67,14 @@ struct stepik_api::impl
         if (auto out = respond_by_ids(request, state.settings, "units", print))
             return std::move(*out);
         std::vector<std::int64_t> all;
-        const auto of = query_integer(request, "course"), in = query_integer(request, "section"),
-                   with = query_integer(request, "lesson");
+        const auto course_id = query_integer(request, "course"),
+                   section_id = query_integer(request, "section"),
+                   lesson_id = query_integer(request, "lesson");
         for (const auto& entry : state.classrooms())
             for (const auto& s : entry->course.sections())
                 for (const auto& l : s.lessons)
-                    if ((!of || *of == entry->course.id) && (!in || *in == s.id) && (!with || *with == l.id))
+                    if ((!course_id || *course_id == entry->course.id) &&
+                        (!section_id || *section_id == s.id) && (!lesson_id || *lesson_id == l.id))
                         all.push_back(l.unit);
         return paginated_response(request, state.settings, "units", all, print);
     }
@@ -83,11 +85,11 @@ struct stepik_api::impl
         if (auto out = respond_by_ids(request, state.settings, "lessons", print))
             return std::move(*out);
         std::set<std::int64_t> all;
-        const auto of = query_integer(request, "course");
+        const auto course_id = query_integer(request, "course");
         for (const auto& entry : state.classrooms())
             for (const auto& s : entry->course.sections())
                 for (const auto& l : s.lessons)
-                    if (!of || *of == entry->course.id)
+                    if (!course_id || *course_id == entry->course.id)
                         all.insert(l.id);
         std::vector<std::int64_t> ids(all.begin(), all.end());
         if (request.query.get("order") == "-id")
@@ -101,11 +103,11 @@ struct stepik_api::impl
         if (auto out = respond_by_ids(request, state.settings, "steps", print))
             return std::move(*out);
         std::vector<std::int64_t> all;
-        const auto of = query_integer(request, "lesson");
-        if (!of)
+        const auto lesson_id = query_integer(request, "lesson");
+        if (!lesson_id)
             return not_permitted(); // listing all steps of Stepik is not allowed
         for (const auto& entry : state.classrooms())
-            if (const auto* const l = entry->course.find_lesson(*of);
+            if (const auto* const l = entry->course.find_lesson(*lesson_id);
                 l != nullptr && objects.may_see_lesson(*entry, *l, requester) && all.empty())
                 for (const auto& step : l->steps)
                     all.push_back(step.id);
@@ -183,7 +185,7 @@ struct stepik_api::impl
         const auto print = [&](std::int64_t id) -> std::optional<json> {
             for (const auto& entry : state.classrooms()) {
                 const auto students = std::ranges::count_if(entry->grades.enrollments(),
-                    [&](const enrollment& student) { return student.klass == id && !student.has_left; });
+                    [&](const enrollment& student) { return student.class_id == id && !student.has_left; });
                 if (id == 0 || students == 0 || !objects.is_staff(requester, entry->course))
                     continue;
                 return objects.class_json(id, entry->course, students);
@@ -199,25 +201,27 @@ struct stepik_api::impl
     {
         if (requester.account == 0)
             return not_authenticated();
-        const auto klass = query_integer(request, "klass");
+        const auto class_id = query_integer(request, "klass");
         std::vector<std::int64_t> all;
-        const classroom* of = nullptr;
+        const classroom* class_course = nullptr;
         for (const auto& entry : state.classrooms()) {
-            if (!klass || *klass == 0 || !objects.is_staff(requester, entry->course))
+            if (!class_id || *class_id == 0 || !objects.is_staff(requester, entry->course))
                 continue;
             const auto& rows = entry->grades.enrollments();
             for (std::size_t i = 0; i < rows.size(); ++i)
-                if (rows[i].klass == *klass && !rows[i].has_left && (of == nullptr || of == entry.get())) {
-                    of = entry.get();
+                if (rows[i].class_id == *class_id && !rows[i].has_left &&
+                    (class_course == nullptr || class_course == entry.get()))
+                {
+                    class_course = entry.get();
                     all.push_back(static_cast<std::int64_t>(i));
                 }
         }
-        if (of == nullptr)
+        if (class_course == nullptr)
             return not_permitted();
         return paginated_response(
             request, state.settings, "students", all, [&](std::int64_t row) -> std::optional<json> {
-                const auto& e = of->grades.enrollments()[static_cast<std::size_t>(row)];
-                return json{{"id", e.member_id - 70'000'000}, {"klass", e.klass}, {"user", e.person->id},
+                const auto& e = class_course->grades.enrollments()[static_cast<std::size_t>(row)];
+                return json{{"id", e.member_id - 70'000'000}, {"klass", e.class_id}, {"user", e.person->id},
                     {"date_joined", format_stepik_time(e.joined_at)}};
             });
     }
@@ -263,10 +267,10 @@ struct stepik_api::impl
     {
         if (requester.account == 0)
             return not_authenticated();
-        const auto of = query_integer(request, "course");
-        if (!of)
+        const auto course_id = query_integer(request, "course");
+        if (!course_id)
             return json_response(400, json{{"course", json::array({"This field is required."})}});
-        auto* const entry = state.find_course(*of);
+        auto* const entry = state.find_course(*course_id);
         if (entry == nullptr)
             return not_found();
         const bool is_filtered = entry->course.is_free && state.settings.refuses_quietly;
@@ -277,7 +281,7 @@ struct stepik_api::impl
             return detail_response(404, "Invalid page.");
         grade_query query;
         query.user = query_integer(request, "user");
-        query.klass = query_integer(request, "klass");
+        query.class_id = query_integer(request, "klass");
         if (const auto teacher = request.query.get("is_teacher"))
             query.is_teacher = *teacher == "true" || *teacher == "True" || *teacher == "1";
         query.search = request.query.get("search").value_or("");

@@ -6,23 +6,23 @@
 
 namespace coursegate::sandbox {
 
-void violate_stepik_assumption(std::string_view id, const http::request& request, http::response& usual)
+void violate_stepik_assumption(std::string_view id, const http::request& request, http::response& response)
 {
-    if (id.empty() || usual.status != 200)
+    if (id.empty() || response.status != 200)
         return;
     const auto& object = request.path_parameters.at("object");
     const auto change_each = [&](auto change) {
-        auto body = nlohmann::ordered_json::parse(usual.body);
+        auto body = nlohmann::ordered_json::parse(response.body);
         for (auto& item : body[object])
             change(item);
-        usual.body = body.dump();
+        response.body = body.dump();
     };
     const bool is_about_one_user = request.query.get("user").has_value();
     if ((id == "S0" && object == "sections") || (id == "S9" && object == "members" && is_about_one_user) ||
         (id == "S12" && request.query.get("page_size").has_value()) ||
         (id == "S13" && object == "attempts") ||
         (id == "S11" && object == "course-grades" && is_about_one_user))
-        usual = not_permitted();
+        response = not_permitted();
     else if (id == "S3" && object == "course-grades")
         change_each([](auto& row) {
             if (auto& results = row["results"]; !results.empty())

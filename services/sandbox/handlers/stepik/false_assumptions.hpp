@@ -8,6 +8,6 @@
 namespace coursegate::sandbox {
 
 // Changes the usual, uncompressed response to a GET, so that the assumption `id` is false.
-void violate_stepik_assumption(std::string_view id, const http::request& request, http::response& usual);
+void violate_stepik_assumption(std::string_view id, const http::request& request, http::response& response);
 
 } // namespace coursegate::sandbox

@@ -11,12 +11,12 @@ namespace {
 
 constexpr std::size_t max_listed_users = 100;
 
-std::string user_button_html(const person& person, const std::string& what)
+std::string user_button_html(const person& person, const std::string& label)
 {
     const auto id = std::to_string(person.id);
     return "<li><button name=\"allow\" value=\"" + id + "\"><strong>" +
            html_escaped(person.first_name + " " + person.last_name) + "</strong> <span class=\"quiet\">" +
-           what + html_escaped(person.email) + " · " + id + "</span></button></li>";
+           label + html_escaped(person.email) + " · " + id + "</span></button></li>";
 }
 
 http::response applications_page(const world& state)
@@ -35,12 +35,12 @@ http::response applications_page(const world& state)
 
 } // namespace
 
-http::response sign_in_page(const world& state, const http::query& asked)
+http::response sign_in_page(const world& state, const http::query& query)
 {
     std::string form = "<form class=\"card\" method=\"post\" action=\"/oauth2/authorize/\">";
     for (const auto* name :
         {"client_id", "redirect_uri", "response_type", "scope", "state", "code_challenge"})
-        if (const auto value = asked.get(name))
+        if (const auto value = query.get(name))
             form += std::string("<input type=\"hidden\" name=\"") + name + "\" value=\"" +
                     html_escaped(*value) + "\">";
     std::string people;

@@ -7,9 +7,9 @@
 
 namespace coursegate::sandbox {
 
-// Real people are signed in at Stepik; here they choose who they are. `asked` holds the application's
+// Real people are signed in at Stepik; here they choose who they are. `query` holds the application's
 // authorization request.
-http::response sign_in_page(const world& state, const http::query& asked);
+http::response sign_in_page(const world& state, const http::query& query);
 
 // /oauth2/applications/: each course's application with its secret, and the API key of its Boomstream project.
 std::vector<http::route> stepik_page_routes(const world& state);

@@ -66,30 +66,30 @@ http::response issue_stepik_token(world& state, const http::request& request, re
 
 http::response authorize_at_stepik(world& state, const http::request& request, response_info& info)
 {
-    const auto asked = request.method == "POST" ? http::query::parse(request.body) : request.query;
-    const auto id = asked.get("client_id").value_or("");
-    const auto back = asked.get("redirect_uri").value_or("");
+    const auto query = request.method == "POST" ? http::query::parse(request.body) : request.query;
+    const auto id = query.get("client_id").value_or("");
+    const auto redirect_uri = query.get("redirect_uri").value_or("");
     info.detail = "client " + id.substr(0, 40);
     const auto* const client = state.find_application(id);
-    if (client == nullptr || !back.starts_with("http") || asked.get("response_type") != "code")
+    if (client == nullptr || !redirect_uri.starts_with("http") || query.get("response_type") != "code")
         return http::response::html(
             400, "<!doctype html><title>Error</title><h1>Error: invalid_request</h1>");
     if (request.method != "POST")
-        return sign_in_page(state, asked);
-    auto to = back + (back.find('?') == std::string::npos ? "?" : "&");
-    const auto allowed = asked.get("allow"); // a person's button, or the button beside the id field
-    auto person = to_integer(asked.get("user").value_or(""));
+        return sign_in_page(state, query);
+    auto location = redirect_uri + (redirect_uri.find('?') == std::string::npos ? "?" : "&");
+    const auto allowed = query.get("allow"); // a person's button, or the button beside the id field
+    auto person = to_integer(query.get("user").value_or(""));
     if (!person && allowed)
         person = to_integer(*allowed);
     const bool is_known = allowed && person && state.find_person(*person) != nullptr;
     if (is_known)
-        to +=
-            "code=" + state.issue_auth_code(*client, *person, back, asked.get("code_challenge").value_or(""));
+        location += "code=" + state.issue_auth_code(
+                                  *client, *person, redirect_uri, query.get("code_challenge").value_or(""));
     else
-        to += "error=access_denied";
-    if (const auto client_state = asked.get("state"))
-        to += "&state=" + base::percent_encode(*client_state);
-    auto out = http::response::redirect(to, 302);
+        location += "error=access_denied";
+    if (const auto client_state = query.get("state"))
+        location += "&state=" + base::percent_encode(*client_state);
+    auto out = http::response::redirect(location, 302);
     if (is_known) // the sandbox's pages continue as the same person
         out.headers.set("Set-Cookie", "student=" + std::to_string(*person) + "; Path=/; SameSite=Lax");
     return out;

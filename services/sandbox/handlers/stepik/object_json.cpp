@@ -79,19 +79,19 @@ std::optional<caller> stepik_objects::authenticate(const http::request& request)
     return caller{account.value_or(0), absolute_url(request, "")};
 }
 
-bool stepik_objects::is_staff(const caller& requester, const sandbox::course& of) const
+bool stepik_objects::is_staff(const caller& requester, const sandbox::course& course) const
 {
-    return requester.account != 0 && requester.account == of.owner;
+    return requester.account != 0 && requester.account == course.owner;
 }
 
-bool stepik_objects::may_see_grades(const caller& requester, const sandbox::course& of) const
+bool stepik_objects::may_see_grades(const caller& requester, const sandbox::course& course) const
 {
-    return is_staff(requester, of) && !of.is_free && world_.settings.grade_book_enabled;
+    return is_staff(requester, course) && !course.is_free && world_.settings.grade_book_enabled;
 }
 
-bool stepik_objects::may_see_learners(const caller& requester, const sandbox::course& of) const
+bool stepik_objects::may_see_learners(const caller& requester, const sandbox::course& course) const
 {
-    return is_staff(requester, of) && world_.settings.learners_group_visible;
+    return is_staff(requester, course) && world_.settings.learners_group_visible;
 }
 
 classroom* stepik_objects::find_by_group(std::int64_t group) const
@@ -231,7 +231,7 @@ std::optional<json> stepik_objects::lesson_json(std::int64_t id, const caller& r
     const sandbox::lesson* found = nullptr;
     auto courses = json::array();
     auto units = json::array();
-    bool sees = false;
+    bool is_visible = false;
     bool is_public = false;
     int passed_by = 0, viewed_by = 0;
     std::int64_t owner = 0;
@@ -246,7 +246,7 @@ std::optional<json> stepik_objects::lesson_json(std::int64_t id, const caller& r
         found = lesson;
         courses.push_back(entry->course.id);
         units.push_back(lesson->unit);
-        sees = sees || is_staff(requester, entry->course);
+        is_visible = is_visible || is_staff(requester, entry->course);
         for (const auto& step : lesson->steps) {
             const auto n = entry->grades.count_passed_by(step);
             viewed_by = std::max(viewed_by, n);
@@ -257,12 +257,12 @@ std::optional<json> stepik_objects::lesson_json(std::int64_t id, const caller& r
         return std::nullopt;
     auto out = templates_.at("lesson");
     auto steps = json::array();
-    if (sees || is_public)
+    if (is_visible || is_public)
         for (const auto& step : found->steps)
             steps.push_back(step.id);
     out["id"] = id;
     out["steps"] = steps;
-    out["actions"] = sees || is_public ? json{{"learn_lesson", "#"}} : json::object();
+    out["actions"] = is_visible || is_public ? json{{"learn_lesson", "#"}} : json::object();
     out["progress"] = requester.account == 0 ? json(nullptr) : json("76-" + std::to_string(id));
     out["subscriptions"] = subscriptions_json("76", id);
     out["viewed_by"] = viewed_by;
@@ -358,12 +358,12 @@ std::optional<json> stepik_objects::user_json(std::int64_t id) const
     return out;
 }
 
-json stepik_objects::class_json(std::int64_t id, const sandbox::course& of, std::int64_t students) const
+json stepik_objects::class_json(std::int64_t id, const sandbox::course& course, std::int64_t students) const
 {
     auto out = templates_.at("class");
     out["id"] = id;
-    out["course"] = of.id;
-    out["owner"] = of.owner;
+    out["course"] = course.id;
+    out["owner"] = course.owner;
     out["students_count"] = students;
     return out;
 }

@@ -34,9 +34,9 @@ public:
     // Returns nullopt for an unknown or expired token. A request without a token is anonymous and may see
     // what is public.
     std::optional<caller> authenticate(const http::request& request) const;
-    bool is_staff(const caller& requester, const sandbox::course& of) const;
-    bool may_see_grades(const caller& requester, const sandbox::course& of) const;
-    bool may_see_learners(const caller& requester, const sandbox::course& of) const;
+    bool is_staff(const caller& requester, const sandbox::course& course) const;
+    bool may_see_grades(const caller& requester, const sandbox::course& course) const;
+    bool may_see_learners(const caller& requester, const sandbox::course& course) const;
     bool may_see_lesson(
         const classroom& course_state, const sandbox::lesson& lesson, const caller& requester) const;
     classroom* find_by_group(std::int64_t group) const;
@@ -49,7 +49,7 @@ public:
     // For the course's staff alone.
     std::optional<json> step_source_json(std::int64_t id, const caller& requester) const;
     std::optional<json> user_json(std::int64_t id) const;
-    json class_json(std::int64_t id, const sandbox::course& of, std::int64_t students) const;
+    json class_json(std::int64_t id, const sandbox::course& course, std::int64_t students) const;
 
 private:
     world& world_;

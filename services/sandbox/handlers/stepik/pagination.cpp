@@ -11,11 +11,11 @@ std::optional<requested_page> parse_page_params(const http::request& request, co
 {
     requested_page out;
     out.size = std::max(1, options.page_size);
-    if (const auto asked = request.query.get("page_size"); asked && options.honour_page_size)
-        if (const auto n = to_integer(*asked); n && *n > 0)
+    if (const auto parameter = request.query.get("page_size"); parameter && options.honour_page_size)
+        if (const auto n = to_integer(*parameter); n && *n > 0)
             out.size = static_cast<int>(std::min<std::int64_t>(*n, 100));
-    if (const auto asked = request.query.get("page")) {
-        const auto number = to_integer(*asked);
+    if (const auto parameter = request.query.get("page")) {
+        const auto number = to_integer(*parameter);
         if (!number || *number < 1 || *number > 100'000'000)
             return std::nullopt;
         out.page = static_cast<int>(*number);
@@ -78,10 +78,10 @@ std::optional<http::response> respond_by_ids(const http::request& request, const
             return not_found();
         return paginated_response(request, options, name, {*id}, print, side_loaded);
     }
-    const auto asked = requested_ids(request);
-    if (asked.empty())
+    const auto requested = requested_ids(request);
+    if (requested.empty())
         return std::nullopt;
-    if (asked.size() > static_cast<std::size_t>(options.max_ids)) {
+    if (requested.size() > static_cast<std::size_t>(options.max_ids)) {
         if (options.too_many_ids_status == 400)
             return detail_response(400, "Too many ids.");
         return http::response::text(options.too_many_ids_status,
@@ -91,7 +91,7 @@ std::optional<http::response> respond_by_ids(const http::request& request, const
             "text/html");
     }
     std::vector<std::int64_t> ids;
-    for (const auto& text : asked)
+    for (const auto& text : requested)
         if (const auto id = to_integer(text); id && std::ranges::find(ids, *id) == ids.end() && print(*id))
             ids.push_back(*id);
     return paginated_response(request, options, name, ids, print, side_loaded);

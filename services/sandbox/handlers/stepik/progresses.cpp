@@ -12,7 +12,7 @@ constexpr std::string_view step_type = "77-";
 
 nlohmann::ordered_json step_progress_json(const step& task, const enrollment& student)
 {
-    const bool is_passed = task.slot >= 0 && student.shown.test(task.slot);
+    const bool is_passed = task.slot >= 0 && student.revealed.test(task.slot);
     const int passed = is_passed ? 1 : 0;
     // A wrong answer and a waiting review look the same.
     const bool is_attempted = is_passed || student.find_attempt(task.slot) != nullptr;

@@ -22,9 +22,9 @@ nlohmann::ordered_json generate_step_source(const step& step)
         out["source"] = {{"is_multiple_choice", is_several}, {"is_always_correct", variant == 0},
             {"sample_size", 4}, {"preserve_order", false}, {"is_html_enabled", true},
             {"is_options_feedback", false}};
-        for (const int more : {-1, 0, 1, 2})
-            out["source"]["options"].push_back({{"is_correct", more == 1 || (is_several && more == 2)},
-                {"text", std::to_string(operand + more)}, {"feedback", ""}});
+        for (const int delta : {-1, 0, 1, 2})
+            out["source"]["options"].push_back({{"is_correct", delta == 1 || (is_several && delta == 2)},
+                {"text", std::to_string(operand + delta)}, {"feedback", ""}});
     }
     else if (step.block == "string") {
         out["text"] = prints("print('a' + str(" + number + "))");

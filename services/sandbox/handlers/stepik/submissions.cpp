@@ -29,9 +29,9 @@ const submission* find_visible(
     const auto& found = entry.grades.submissions()[index];
     if (state.settings.submissions == "delayed" && found.at + listing_delay > state.now())
         return nullptr;
-    const bool sees_all =
+    const bool may_see_all =
         objects.is_staff(requester, entry.course) && state.settings.submissions != "filtered";
-    return sees_all || found.user == requester.account ? &found : nullptr;
+    return may_see_all || found.user == requester.account ? &found : nullptr;
 }
 
 std::string status_of(const submission& submission)

@@ -112,9 +112,9 @@ json create_checkout_session(
     session.description = input.text("payment_intent_data[description]");
     input.text("payment_intent_data[capture_method]"); // every payment is captured at once
     input.text("payment_method_types[0]");             // and by card
-    const bool makes_customer = input.text("customer_creation") == "always";
+    const bool creates_customer = input.text("customer_creation") == "always";
     session.saves_card =
-        input.text("payment_intent_data[setup_future_usage]") == "off_session" && makes_customer;
+        input.text("payment_intent_data[setup_future_usage]") == "off_session" && creates_customer;
     session.metadata = input.metadata();
     if (input.has("expires_at"))
         session.expires_at = input.time("expires_at");
@@ -187,15 +187,15 @@ json handle_stripe_post(
 http::response post_idempotently(world& state, const std::string& account, const http::request& request)
 {
     const auto key = request.headers.get("Idempotency-Key").value_or("");
-    const auto asked = request.path + " " + request.body;
-    if (const auto* const known = key.empty() ? nullptr : state.stripe.find_cached_response(account, key)) {
-        if (known->request != asked) {
+    const auto fingerprint = request.path + " " + request.body;
+    if (const auto* const cached = key.empty() ? nullptr : state.stripe.find_cached_response(account, key)) {
+        if (cached->request != fingerprint) {
             stripe::api_error reused(
                 400, "", "Keys for idempotent requests can only be used with the same parameters.");
             reused.type = "idempotency_error";
             throw reused;
         }
-        auto out = stripe_response(known->status, known->response);
+        auto out = stripe_response(cached->status, cached->response);
         out.headers.set("Idempotent-Replayed", "true");
         return out;
     }
@@ -204,7 +204,7 @@ http::response post_idempotently(world& state, const std::string& account, const
     const int status = result.contains("error") ? 402 : 200;
     const auto body = format_stripe_json(result);
     if (!key.empty())
-        state.stripe.cache_response(account, key, {asked, body, {}, status});
+        state.stripe.cache_response(account, key, {fingerprint, body, {}, status});
     return stripe_response(status, body);
 }
 
@@ -229,7 +229,7 @@ json stripe_list_page_json(
     input.reject_unknown();
     auto at = all.rbegin();
     if (!cursor.empty()) {
-        at = std::find_if(at, all.rend(), [&](const auto& one) { return has_id(one, cursor); });
+        at = std::find_if(at, all.rend(), [&](const auto& item) { return has_id(item, cursor); });
         if (at == all.rend())
             throw stripe::api_error(
                 400, "resource_missing", "No such object: '" + cursor + "'", "starting_after");
@@ -237,11 +237,11 @@ json stripe_list_page_json(
     }
     json out{{"object", "list"}, {"data", json::array()}, {"has_more", false}};
     for (; at != all.rend() && out["has_more"] == false; ++at) {
-        const auto one = at->account == account && at->created_at >= since ? print(*at) : json();
-        if (!one.is_null() && out["data"].size() == limit)
+        const auto item = at->account == account && at->created_at >= since ? print(*at) : json();
+        if (!item.is_null() && out["data"].size() == limit)
             out["has_more"] = true;
-        else if (!one.is_null())
-            out["data"].push_back(one);
+        else if (!item.is_null())
+            out["data"].push_back(item);
     }
     return out;
 }
@@ -261,10 +261,10 @@ json handle_stripe_get(world& state, const std::string& account, const http::req
             return payment_intent_json(require_session(state, account, item->second, "pi_"), expand);
         if (request.path.starts_with("/stripe/v1/payment_methods/"))
             return saved_card_json(state, account, item->second);
-        const auto* const one = state.stripe.find_refund(item->second);
-        if (one == nullptr || one->account != account)
+        const auto* const refund = state.stripe.find_refund(item->second);
+        if (refund == nullptr || refund->account != account)
             throw stripe::api_error(404, "resource_missing", "No such refund: '" + item->second + "'");
-        return json_of(*one, *state.stripe.find_session(one->session));
+        return json_of(*refund, *state.stripe.find_session(refund->session));
     }
     if (are_sessions) {
         const auto status = input.text("status");
@@ -284,14 +284,14 @@ json handle_stripe_get(world& state, const std::string& account, const http::req
                            : json();
             });
     }
-    const auto* const only = input.has("payment_intent")
-                                 ? &require_session(state, account, input.text("payment_intent"), "pi_")
-                                 : nullptr;
+    const auto* const session_filter =
+        input.has("payment_intent") ? &require_session(state, account, input.text("payment_intent"), "pi_")
+                                    : nullptr;
     return stripe_list_page_json(
         request.path.ends_with("/refunds") ? state.stripe.refunds() : state.stripe.disputes(), account, input,
-        [&](const stripe::reversal& one) {
-            return only == nullptr || only->id == one.session
-                       ? json_of(one, *state.stripe.find_session(one.session))
+        [&](const stripe::reversal& reversal) {
+            return session_filter == nullptr || session_filter->id == reversal.session
+                       ? json_of(reversal, *state.stripe.find_session(reversal.session))
                        : json();
         });
 }
@@ -301,8 +301,8 @@ json handle_stripe_get(world& state, const std::string& account, const http::req
 http::response handle_stripe_request(world& state, const http::request& request)
 try {
     const auto header = request.headers.get("Authorization").value_or("");
-    const auto found = std::ranges::find_if(
-        state.stripe.accounts, [&](const auto& one) { return header == "Bearer " + one.second.secret_key; });
+    const auto found = std::ranges::find_if(state.stripe.accounts,
+        [&](const auto& entry) { return header == "Bearer " + entry.second.secret_key; });
     if (found == state.stripe.accounts.end())
         throw stripe::api_error(401, "", "Invalid API Key provided.");
     const auto& account = found->first; // its first key, which stays its name when the key is rotated
@@ -311,14 +311,14 @@ try {
                ? post_idempotently(state, account, request)
                : stripe_response(200, format_stripe_json(handle_stripe_get(state, account, request)));
 }
-catch (const stripe::api_error& why) {
+catch (const stripe::api_error& error) {
     json out;
-    out["error"] = json{{"type", why.type}, {"message", why.what()}};
-    if (!why.code.empty())
-        out["error"]["code"] = why.code;
-    if (!why.param.empty())
-        out["error"]["param"] = why.param;
-    return stripe_response(why.status, format_stripe_json(out));
+    out["error"] = json{{"type", error.type}, {"message", error.what()}};
+    if (!error.code.empty())
+        out["error"]["code"] = error.code;
+    if (!error.param.empty())
+        out["error"]["param"] = error.param;
+    return stripe_response(error.status, format_stripe_json(out));
 }
 
 } // namespace coursegate::sandbox

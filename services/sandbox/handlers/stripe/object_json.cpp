@@ -77,13 +77,13 @@ json json_of(const stripe::session& session, std::string_view expand)
         {"livemode", stripe::is_live_key(session.account)}};
 }
 
-json json_of(const stripe::reversal& reversal, const stripe::session& of)
+json json_of(const stripe::reversal& reversal, const stripe::session& session)
 {
     const bool is_refund = reversal.id.starts_with("re_");
     json out{{"id", reversal.id}, {"object", is_refund ? "refund" : "dispute"}, {"amount", reversal.amount},
-        {"currency", of.currency}, {"charge", derived_id(of, "ch_")}, {"payment_intent", of.intent},
-        {"status", base::name_of(reversal.status)}, {"metadata", reversal.metadata},
-        {"created", unix_seconds(reversal.created_at)}};
+        {"currency", session.currency}, {"charge", derived_id(session, "ch_")},
+        {"payment_intent", session.intent}, {"status", base::name_of(reversal.status)},
+        {"metadata", reversal.metadata}, {"created", unix_seconds(reversal.created_at)}};
     if (!reversal.reason.empty())
         out[is_refund ? "failure_reason" : "reason"] = reversal.reason;
     return out;

@@ -44,16 +44,16 @@ http::response ok_response(json result, const std::string& description = {})
     return http::response::text(200, serialize_json(body), "application/json");
 }
 
-http::response bot_error_response(const api_error& why)
+http::response bot_error_response(const api_error& error)
 {
-    json body{{"ok", false}, {"error_code", why.code}, {"description", why.what()}};
-    if (why.retry_after > 0)
-        body["parameters"] = {{"retry_after", why.retry_after}};
-    if (why.migrate_to != 0)
-        body["parameters"] = {{"migrate_to_chat_id", why.migrate_to}};
-    auto out = http::response::text(why.code, serialize_json(body), "application/json");
-    if (why.retry_after > 0)
-        out.headers.set("Retry-After", std::to_string(why.retry_after));
+    json body{{"ok", false}, {"error_code", error.code}, {"description", error.what()}};
+    if (error.retry_after > 0)
+        body["parameters"] = {{"retry_after", error.retry_after}};
+    if (error.migrate_to != 0)
+        body["parameters"] = {{"migrate_to_chat_id", error.migrate_to}};
+    auto out = http::response::text(error.code, serialize_json(body), "application/json");
+    if (error.retry_after > 0)
+        out.headers.set("Retry-After", std::to_string(error.retry_after));
     return out;
 }
 
@@ -95,7 +95,7 @@ struct telegram_api::impl
     }
 
     // Repeated conflicts are answered late, so that two instances of a bot do not fight at full speed.
-    async::task<http::response> conflict_response(std::int64_t id, std::string why)
+    async::task<http::response> conflict_response(std::int64_t id, std::string description)
     {
         constexpr std::chrono::milliseconds late{3000};
         auto* const bot = messenger.find_bot(id);
@@ -105,7 +105,7 @@ struct telegram_api::impl
             bot->polling.conflict_at = state.now() + scaled;
         const auto waited = co_await waiting.wait(is_late ? scaled : std::chrono::milliseconds(0));
         static_cast<void>(waited);
-        const api_error out(409, "Conflict: " + why);
+        const api_error out(409, "Conflict: " + description);
         co_return bot_error_response(out);
     }
 
@@ -123,7 +123,7 @@ struct telegram_api::impl
         const auto scale = state.settings.telegram_time_scale;
         const auto plan = bot->polling.plan_poll(
             offset, static_cast<int>(input.integer("limit", 100, 1, 100)), timeout, state.now(), scale);
-        const auto mine = bot->polling.call;
+        const auto own_call = bot->polling.call;
         const std::chrono::milliseconds max_wait =
             plan.must_wait ? std::chrono::milliseconds(3000) / scale : std::chrono::seconds(timeout);
         const auto end = steady_clock::now() + max_wait;
@@ -132,23 +132,23 @@ struct telegram_api::impl
             offset = bot->updates.apply_offset(offset, state.now());
             const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - steady_clock::now());
             if (!bot->updates.waiting().empty() || left.count() <= 0) {
-                if (bot->polling.waiting == mine)
+                if (bot->polling.waiting == own_call)
                     bot->polling.waiting = 0;
                 co_return updates_response(*bot, plan.limit);
             }
-            if (bot->polling.waiting != mine)
+            if (bot->polling.waiting != own_call)
                 terminate_long_poll(*bot, telegram::polling().conflict_message);
-            bot->polling.waiting = mine;
-            auto how = co_await waiting.wait(left, poll_wait_key(*bot));
-            if (how == wait_registry::outcome::notified) // let simultaneous updates join the response
-                how = co_await waiting.wait(std::chrono::milliseconds(2));
+            bot->polling.waiting = own_call;
+            auto outcome = co_await waiting.wait(left, poll_wait_key(*bot));
+            if (outcome == wait_registry::outcome::notified) // let simultaneous updates join the response
+                outcome = co_await waiting.wait(std::chrono::milliseconds(2));
 
             bot = messenger.find_bot(id); // the sandbox may have been reset
-            if (how == wait_registry::outcome::stopped || bot == nullptr) {
+            if (outcome == wait_registry::outcome::stopped || bot == nullptr) {
                 const api_error restart(500, "Internal Server Error: restart");
                 co_return bot_error_response(restart);
             }
-            if (bot->polling.waiting != mine)
+            if (bot->polling.waiting != own_call)
                 co_return co_await conflict_response(id, bot->polling.conflict_message);
         }
     }
@@ -166,12 +166,12 @@ struct telegram_api::impl
     }
 
     // Ends a waiting getUpdates call with a conflict.
-    void terminate_long_poll(bot& bot, std::string why)
+    void terminate_long_poll(bot& bot, std::string description)
     {
         if (bot.polling.waiting == 0)
             return;
         bot.polling.waiting = 0;
-        bot.polling.conflict_message = std::move(why);
+        bot.polling.conflict_message = std::move(description);
         waiting.notify(poll_wait_key(bot));
     }
 
@@ -194,12 +194,12 @@ struct telegram_api::impl
             hook.secret, [](unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '-'; });
         if (!is_plain)
             throw bad_request("secret token contains unallowed characters");
-        const auto to = telegram::validate_link("webhook URL", url, state.settings.telegram_local);
+        const auto link = telegram::validate_link("webhook URL", url, state.settings.telegram_local);
         if (!state.settings.telegram_local) {
             static constexpr std::array ports{443, 80, 88, 8443};
-            if (to.scheme != "https")
+            if (link.scheme != "https")
                 throw bad_request("bad webhook: An HTTPS URL must be provided for webhook");
-            if (std::ranges::find(ports, to.port) == ports.end())
+            if (std::ranges::find(ports, link.port) == ports.end())
                 throw bad_request("bad webhook: Webhook can be set up only on ports 80, 88, 443 or 8443");
         }
 
@@ -255,9 +255,9 @@ struct telegram_api::impl
     {
         std::string description;
         if (name == "setwebhook" || name == "deletewebhook") {
-            const auto done = name == "setwebhook" ? set_webhook(bot, input, description)
-                                                   : delete_webhook(bot, input, description);
-            return ok_response(done, description);
+            const auto result = name == "setwebhook" ? set_webhook(bot, input, description)
+                                                     : delete_webhook(bot, input, description);
+            return ok_response(result, description);
         }
         if (name == "getwebhookinfo")
             return ok_response(webhook_info(bot));
@@ -288,8 +288,8 @@ struct telegram_api::impl
     try {
         const auto input = arguments::from_json_body(body);
         const auto name = base::to_lower(input.text("method"));
-        static constexpr std::array never{"deletewebhook", "setwebhook", "close", "logout", ""};
-        if (!name.starts_with("get") && std::ranges::find(never, name) == never.end())
+        static constexpr std::array excluded_methods{"deletewebhook", "setwebhook", "close", "logout", ""};
+        if (!name.starts_with("get") && std::ranges::find(excluded_methods, name) == excluded_methods.end())
             run_method(bot, name, input);
     }
     catch (const api_error&) {
@@ -297,7 +297,8 @@ struct telegram_api::impl
 
     void defer_call(bot& caller, base::time_point until, const std::string& name, const arguments& input)
     {
-        caller.late_calls.emplace(until, [this, name, input](bot& same) { run_method(same, name, input); });
+        caller.late_calls.emplace(
+            until, [this, name, input](bot& current_bot) { run_method(current_bot, name, input); });
     }
 
     // Runs before each call of the bot, which therefore can't tell that there is no timer. The results are discarded.
@@ -383,8 +384,8 @@ async::task<http::response> telegram_api::handle_method_call(
             co_return impl_->run_method(bot, name, input);
         co_return co_await impl_->get_updates(bot.id, std::move(input));
     }
-    catch (const api_error& why) {
-        refused = why;
+    catch (const api_error& error) {
+        refused = error;
     }
     info.failed = true;
     co_return bot_error_response(*refused);
@@ -399,8 +400,8 @@ try {
         throw api_error(404, "Not Found");
     return http::response::text(200, file->bytes, "application/octet-stream");
 }
-catch (const api_error& why) {
-    return bot_error_response(why);
+catch (const api_error& error) {
+    return bot_error_response(error);
 }
 
 } // namespace coursegate::sandbox

@@ -93,13 +93,13 @@ void telegram_arguments::add_multipart(std::string_view content_type, std::strin
     const auto mark = "--" + header_parameter(content_type, "boundary");
     if (mark.size() == 2)
         throw telegram::bad_request("boundary not found");
-    for (auto at = body.find(mark); at != std::string_view::npos;) {
-        const auto begin = at + mark.size();
+    for (auto offset = body.find(mark); offset != std::string_view::npos;) {
+        const auto begin = offset + mark.size();
         const auto next = body.find(mark, begin);
         if (next == std::string_view::npos)
             break; // the closing mark, or a part that was cut off
         auto part = body.substr(begin, next - begin);
-        at = next;
+        offset = next;
         const auto head_end = part.find("\r\n\r\n");
         if (head_end == std::string_view::npos)
             continue;

@@ -27,8 +27,8 @@ json get_me(world& state, bot& caller, const arguments&)
     auto out = telegram_json(state.messenger).user_json(caller.id);
     out["can_join_groups"] = true;
     out["can_read_all_group_messages"] = caller.reads_groups;
-    for (const auto* never : {"supports_inline_queries", "can_connect_to_business", "has_main_web_app"})
-        out[never] = false;
+    for (const auto* unsupported : {"supports_inline_queries", "can_connect_to_business", "has_main_web_app"})
+        out[unsupported] = false;
     return out;
 }
 
@@ -70,17 +70,17 @@ json set_profile_text(world& state, bot& caller, const arguments& input, const s
     const auto value = input.text(field);
     if (telegram::measure_text(value)->code_points > max_length)
         throw bad_request(field + " is too long");
-    caller.about[{field, input.text("language_code")}] = value;
+    caller.profile_texts[{field, input.text("language_code")}] = value;
     return confirm_profile_change(state, caller);
 }
 
 json get_profile_text(world& state, bot& caller, const arguments& input, const std::string& field)
 {
-    auto known = caller.about.find({field, input.text("language_code")});
-    if (known == caller.about.end())
-        known = caller.about.find({field, ""});
+    auto known = caller.profile_texts.find({field, input.text("language_code")});
+    if (known == caller.profile_texts.end())
+        known = caller.profile_texts.find({field, ""});
     const auto fallback = field == "name" ? state.messenger.find_account(caller.id)->first_name : "";
-    return {{field, known == caller.about.end() ? fallback : known->second}};
+    return {{field, known == caller.profile_texts.end() ? fallback : known->second}};
 }
 
 json set_name(world& state, bot& caller, const arguments& input)

@@ -69,8 +69,8 @@ json get_chat(world& state, bot& caller, const arguments& input)
 json get_member(world& state, bot& caller, const arguments& input)
 {
     const auto& c = require_member_list_access(state, caller, input);
-    const auto who = user_argument(state, input);
-    return telegram_json(state.messenger).member_json(c.id, who, state.messenger.member_of(c, who));
+    const auto user_id = user_argument(state, input);
+    return telegram_json(state.messenger).member_json(c.id, user_id, state.messenger.member_of(c, user_id));
 }
 
 json get_administrators(world& state, bot& caller, const arguments& input)

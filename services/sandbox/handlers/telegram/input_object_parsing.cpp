@@ -21,33 +21,33 @@ constexpr std::size_t max_input_bytes = 1U << 15U; // bytes, before formatting i
 // An error in a field; the caller adds which object the field belongs to.
 struct field_error
 {
-    std::string why;
+    std::string message;
 };
 
 // Telegram begins its sentences in lower case, but leaves its codes alone.
-telegram::api_error bad_input_error(std::string why)
+telegram::api_error bad_input_error(std::string description)
 {
-    const auto second = why.size() > 1 ? static_cast<unsigned char>(why[1]) : ' ';
+    const auto second = description.size() > 1 ? static_cast<unsigned char>(description[1]) : ' ';
     if (second != '_' && std::isupper(second) == 0)
-        why[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(why[0])));
-    return telegram::bad_request(why);
+        description[0] = static_cast<char>(std::tolower(static_cast<unsigned char>(description[0])));
+    return telegram::bad_request(description);
 }
 
-telegram::api_error unsupported_error(const std::string& what)
+telegram::api_error unsupported_error(const std::string& label)
 {
-    return telegram::bad_request("the sandbox does not support " + what);
+    return telegram::bad_request("the sandbox does not support " + label);
 }
 
-nlohmann::json require_valid_json(nlohmann::json out, const char* what)
+nlohmann::json require_valid_json(nlohmann::json out, const char* label)
 {
     if (out.is_discarded())
-        throw bad_input_error(std::string("can't parse ") + what + " JSON object");
+        throw bad_input_error(std::string("can't parse ") + label + " JSON object");
     return out;
 }
 
-nlohmann::json parse_json_argument(const std::string& text, const char* what)
+nlohmann::json parse_json_argument(const std::string& text, const char* label)
 {
-    return require_valid_json(nlohmann::json::parse(text, nullptr, false), what);
+    return require_valid_json(nlohmann::json::parse(text, nullptr, false), label);
 }
 
 const nlohmann::json& required_field(const nlohmann::json& object, const char* name)
@@ -155,9 +155,9 @@ telegram::key read_keyboard_button(const nlohmann::json& object)
     return out;
 }
 
-// Reads rows of buttons. `what` names the kind of button in error messages.
+// Reads rows of buttons. `label` names the kind of button in error messages.
 template <class Read>
-auto read_button_rows(const nlohmann::json& object, const char* name, const std::string& what, Read read)
+auto read_button_rows(const nlohmann::json& object, const char* name, const std::string& label, Read read)
 {
     std::vector<std::vector<std::invoke_result_t<Read&, const nlohmann::json&>>> out;
     const auto rows = object.find(name);
@@ -168,13 +168,13 @@ auto read_button_rows(const nlohmann::json& object, const char* name, const std:
     for (const auto& row : *rows) {
         if (!row.is_array())
             throw field_error{std::string("Field \"") + name + "\" must be an Array of Arrays"};
-        auto& to = out.emplace_back();
+        auto& button_row = out.emplace_back();
         for (const auto& button : row) {
             try {
-                to.push_back(read(button));
+                button_row.push_back(read(button));
             }
             catch (const field_error& f) {
-                throw field_error{"can't parse " + what + ": " + f.why};
+                throw field_error{"can't parse " + label + ": " + f.message};
             }
         }
     }
@@ -190,25 +190,25 @@ telegram::entity read_entity(const nlohmann::json& object, bool allow_local)
     out.length = required_number(object, "length");
     out.type = required_text(object, "type");
     if (out.type == "text_link") {
-        out.about = required_text(object, "url");
-        telegram::validate_link("entity URL", out.about, allow_local);
+        out.argument = required_text(object, "url");
+        telegram::validate_link("entity URL", out.argument, allow_local);
     }
     else if (out.type == "pre")
-        out.about = optional_text(object, "language");
+        out.argument = optional_text(object, "language");
     else if (out.type == "custom_emoji")
-        out.about = required_text(object, "custom_emoji_id");
+        out.argument = required_text(object, "custom_emoji_id");
     else if (out.type == "text_mention")
-        out.about = required_text(required_object(object, "user"), "id");
+        out.argument = required_text(required_object(object, "user"), "id");
     else if (out.type == "date_time") {
-        out.about = required_text(object, "unix_time");
+        out.argument = required_text(object, "unix_time");
         out.format = optional_text(object, "date_time_format");
     }
     else {
         static constexpr std::array plain{"bold", "italic", "underline", "strikethrough", "spoiler", "code",
             "blockquote", "expandable_blockquote"};
-        static constexpr std::array found{"mention", "hashtag", "cashtag", "bot_command", "url", "email",
-            "phone_number", "bank_card_number"};
-        if (std::ranges::find(found, out.type) != found.end())
+        static constexpr std::array detected_types{"mention", "hashtag", "cashtag", "bot_command", "url",
+            "email", "phone_number", "bank_card_number"};
+        if (std::ranges::find(detected_types, out.type) != detected_types.end())
             out.type.clear(); // Telegram finds these by itself
         else if (std::ranges::find(plain, out.type) == plain.end())
             throw field_error{"Unsupported type specified"};
@@ -243,7 +243,7 @@ try {
     return out;
 }
 catch (const field_error& f) {
-    throw bad_input_error(f.why);
+    throw bad_input_error(f.message);
 }
 
 telegram::text read_formatted_text(const telegram_arguments& input, const std::string& name,
@@ -270,7 +270,7 @@ telegram::text read_formatted_text(const telegram_arguments& input, const std::s
                     out.entities.push_back(std::move(e));
             }
             catch (const field_error& f) {
-                throw telegram::bad_request("can't parse MessageEntity: " + f.why);
+                throw telegram::bad_request("can't parse MessageEntity: " + f.message);
             }
         }
     return out;
@@ -305,7 +305,7 @@ std::vector<telegram::command> read_commands(const std::string& text)
             out.push_back(std::move(command));
         }
         catch (const field_error& f) {
-            throw telegram::bad_request("can't parse BotCommand: " + f.why);
+            throw telegram::bad_request("can't parse BotCommand: " + f.message);
         }
     }
     if (out.size() > 100)
@@ -321,9 +321,9 @@ try {
     if (!object.is_object())
         throw field_error{"BotCommandScope must be an Object"};
     auto type = required_text(object, "type");
-    static constexpr std::array everywhere{
+    static constexpr std::array global_scopes{
         "default", "all_private_chats", "all_group_chats", "all_chat_administrators"};
-    if (std::ranges::find(everywhere, type) != everywhere.end())
+    if (std::ranges::find(global_scopes, type) != global_scopes.end())
         return type;
     if (type != "chat" && type != "chat_administrators" && type != "chat_member")
         throw field_error{"Unsupported type specified"};
@@ -331,7 +331,7 @@ try {
     return type + ' ' + chat + (type == "chat_member" ? ' ' + required_text(object, "user_id") : "");
 }
 catch (const field_error& f) {
-    throw telegram::bad_request("can't parse BotCommandScope: " + f.why);
+    throw telegram::bad_request("can't parse BotCommandScope: " + f.message);
 }
 
 telegram::menu_button read_menu_button(const std::string& text, bool allow_local)
@@ -353,7 +353,7 @@ try {
     return out;
 }
 catch (const field_error& f) {
-    throw telegram::bad_request("can't parse menu button: " + f.why);
+    throw telegram::bad_request("can't parse menu button: " + f.message);
 }
 
 std::optional<std::vector<std::string>> read_update_types(const std::string& text)
@@ -381,7 +381,7 @@ try {
         optional_flag(object, "show_above_text")};
 }
 catch (const field_error& f) {
-    throw bad_input_error(f.why);
+    throw bad_input_error(f.message);
 }
 
 reply_target read_reply_target(const telegram_arguments& input)
@@ -401,7 +401,7 @@ try {
     return out;
 }
 catch (const field_error& f) {
-    throw bad_input_error(f.why);
+    throw bad_input_error(f.message);
 }
 
 } // namespace coursegate::sandbox

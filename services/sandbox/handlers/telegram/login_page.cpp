@@ -24,13 +24,13 @@ document.currentScript.after(link);
 // Each link is signed for its person, and following it counts as consent.
 http::response account_chooser_page(world& state, const http::request& request)
 {
-    const telegram::bot* to = nullptr;
+    const telegram::bot* login_bot = nullptr;
     for (const auto& [id, bot] : state.messenger.bots())
         if (std::to_string(id) == request.query.get("bot_id") ||
             state.messenger.find_account(id)->username == request.query.get("bot"))
-            to = &bot;
-    const auto back = request.query.get("return_to").value_or("");
-    if (to == nullptr || !back.starts_with("http"))
+            login_bot = &bot;
+    const auto return_to = request.query.get("return_to").value_or("");
+    if (login_bot == nullptr || !return_to.starts_with("http"))
         return http::response::error(400, "bad_request", "bot and return_to are required");
     std::string people;
     std::size_t count = 0;
@@ -38,13 +38,14 @@ http::response account_chooser_page(world& state, const http::request& request)
         for (const auto& student : c->grades.enrollments()) {
             if (++count > max_login_choices)
                 break;
-            const auto& who = *state.find_telegram_account(student.person->id + world::telegram_offset);
+            const auto& account = *state.find_telegram_account(student.person->id + world::telegram_offset);
             people += "<li><a href=\"" +
-                      html_escaped(back + "#tgAuthResult=" + signed_auth_result(who, *to, state.now())) +
-                      "\">" + html_escaped(who.first_name + " " + who.last_name) + "</a></li>";
+                      html_escaped(return_to +
+                                   "#tgAuthResult=" + signed_auth_result(account, *login_bot, state.now())) +
+                      "\">" + html_escaped(account.first_name + " " + account.last_name) + "</a></li>";
         }
     return render_in_layout("Telegram", "Choose an account",
-        "<ul class=\"card plain\">" + people + "</ul><p><a href=\"" + html_escaped(back) +
+        "<ul class=\"card plain\">" + people + "</ul><p><a href=\"" + html_escaped(return_to) +
             "\">Decline</a></p>");
 }
 

@@ -65,12 +65,12 @@ json send_file(world& state, bot& caller, const arguments& input, const std::str
         draft.file = state.messenger.store_file(std::move(file));
     }
     else {
-        const auto given = input.text(field);
-        if (given.empty())
+        const auto value = input.text(field);
+        if (value.empty())
             throw bad_request("there is no " + field + " in the request");
-        if (given.find("://") != std::string::npos)
+        if (value.find("://") != std::string::npos)
             throw bad_request("failed to get HTTP URL content"); // the sandbox downloads nothing
-        draft.file = state.messenger.find_file(given);
+        draft.file = state.messenger.find_file(value);
         if (!draft.file)
             throw bad_request(
                 "wrong remote file identifier specified: can't unserialize it. Wrong last symbol");
@@ -96,10 +96,10 @@ json edit_message(world& state, bot& caller, const arguments& input, std::option
     const auto id = static_cast<std::int32_t>(input.integer("message_id", 0, 0, max_message_id));
     if (input.text("chat_id").empty() && id == 0)
         throw bad_request("message identifier is not specified");
-    auto& in = state.messenger.require_chat_access(caller, input.text("chat_id"), access::write);
+    auto& chat = state.messenger.require_chat_access(caller, input.text("chat_id"), access::write);
     return telegram_json(state.messenger)
         .message_json(state.messenger.edit_bot_message(
-                          caller, in, id, std::move(text), markup, read_link_preview(input)),
+                          caller, chat, id, std::move(text), markup, read_link_preview(input)),
             caller);
 }
 
@@ -147,9 +147,9 @@ json forward_message(world& state, bot& caller, const arguments& input)
     };
     if (std::ranges::all_of(original->buttons, has_links_only))
         draft.markup.buttons = original->buttons;
-    auto& to = state.messenger.require_chat_access(caller, input.text("chat_id"), access::write);
+    auto& chat = state.messenger.require_chat_access(caller, input.text("chat_id"), access::write);
     return telegram_json(state.messenger)
-        .message_json(state.messenger.send_bot_message(caller, to, std::move(draft)), caller);
+        .message_json(state.messenger.send_bot_message(caller, chat, std::move(draft)), caller);
 }
 
 json answer_callback(world& state, bot& caller, const arguments& input)
@@ -161,11 +161,11 @@ json answer_callback(world& state, bot& caller, const arguments& input)
 
 json send_chat_action(world& state, bot& caller, const arguments& input)
 {
-    static constexpr std::array known{"typing", "upload_photo", "record_video", "upload_video",
+    static constexpr std::array supported_actions{"typing", "upload_photo", "record_video", "upload_video",
         "record_voice", "upload_voice", "upload_document", "choose_sticker", "find_location",
         "record_video_note", "upload_video_note"};
     const auto action = base::to_lower(input.text("action"));
-    if (std::ranges::find(known, action) == known.end())
+    if (std::ranges::find(supported_actions, action) == supported_actions.end())
         throw bad_request("wrong parameter action in request");
     state.messenger.show_chat_action(
         state.messenger.require_chat_access(caller, input.text("chat_id"), access::write), action);
@@ -192,10 +192,10 @@ json send_draft(
     const auto reply = read_reply_target(input);
     draft.reply_to = reply.message;
     draft.may_lack_reply = reply.may_be_gone;
-    auto& to = state.messenger.require_chat_access(
+    auto& chat = state.messenger.require_chat_access(
         caller, input.text("chat_id"), telegram::messenger::access::write);
     return telegram_json(state.messenger)
-        .message_json(state.messenger.send_bot_message(caller, to, std::move(draft)), caller);
+        .message_json(state.messenger.send_bot_message(caller, chat, std::move(draft)), caller);
 }
 
 const bot_methods& message_methods()

@@ -30,11 +30,11 @@ json file_json(const telegram::file& file)
 
 json payment_receipt_json(const telegram::receipt& receipt)
 {
-    json out{{"currency", "XTR"}, {"total_amount", receipt.of->stars},
-        {"invoice_payload", receipt.of->payload}, {"telegram_payment_charge_id", receipt.charge}};
+    json out{{"currency", "XTR"}, {"total_amount", receipt.invoice->stars},
+        {"invoice_payload", receipt.invoice->payload}, {"telegram_payment_charge_id", receipt.charge}};
     if (!receipt.is_refund)
         out["provider_payment_charge_id"] = "";
-    if (!receipt.is_refund && receipt.of->is_subscription) {
+    if (!receipt.is_refund && receipt.invoice->is_subscription) {
         out["subscription_expiration_date"] = unix_time(receipt.expires_at);
         out["is_recurring"] = true;
         if (!receipt.is_renewal)
@@ -74,9 +74,10 @@ json telegram_json::chat_json(std::int64_t id) const
     return out;
 }
 
-json telegram_json::member_json(std::int64_t in_chat, std::int64_t who, const telegram::member& member) const
+json telegram_json::member_json(
+    std::int64_t in_chat, std::int64_t user_id, const telegram::member& member) const
 {
-    json out{{"user", user_json(who)}, {"status", base::name_of(member.status)}};
+    json out{{"user", user_json(user_id)}, {"status", base::name_of(member.status)}};
     if (member.status == telegram::member_status::kicked)
         out["until_date"] = member.until ? unix_time(*member.until) : 0;
     if (member.is_administrator())
@@ -94,11 +95,11 @@ json telegram_json::member_json(std::int64_t in_chat, std::int64_t who, const te
     return out;
 }
 
-json telegram_json::invite_link_json(const telegram::invite_link& link, std::int64_t reader) const
+json telegram_json::invite_link_json(const telegram::invite_link& link, std::int64_t viewer) const
 {
     constexpr std::size_t hidden = 8; // half of the secret
     json out{{"invite_link",
-                 reader == link.creator ? link.url : link.url.substr(0, link.url.size() - hidden) + "..."},
+                 viewer == link.creator ? link.url : link.url.substr(0, link.url.size() - hidden) + "..."},
         {"creator", user_json(link.creator)}, {"creates_join_request", link.creates_join_request},
         {"is_primary", false}, {"is_revoked", link.is_revoked}};
     if (!link.name.empty())
@@ -120,9 +121,9 @@ json telegram_json::message_json(
     if (message.edited_at)
         out["edit_date"] = unix_time(*message.edited_at);
     if (with_reply && message.reply_to != 0) {
-        auto* const in = message.chat > 0 ? messenger_.find_chat(message.chat, for_bot)
-                                          : messenger_.find_group(message.chat);
-        if (const auto* const original = in->find_message(message.reply_to))
+        auto* const chat = message.chat > 0 ? messenger_.find_chat(message.chat, for_bot)
+                                            : messenger_.find_group(message.chat);
+        if (const auto* const original = chat->find_message(message.reply_to))
             out["reply_to_message"] = message_json(*original, for_bot, false);
     }
     if (message.file && message.file->is_photo()) {
@@ -175,31 +176,32 @@ json telegram_json::message_json(
 
 json telegram_json::update_json(const telegram::update& update, const telegram::bot& for_bot) const
 {
-    json what;
-    if (const auto* const m = std::get_if<telegram::message>(&update.what))
-        what = message_json(*m, for_bot);
-    else if (const auto* const p = std::get_if<telegram::callback_query>(&update.what))
-        what = {{"id", p->id}, {"from", user_json(p->from)}, {"message", message_json(p->under, for_bot)},
-            {"chat_instance", p->chat_instance}, {"data", p->data}};
-    else if (const auto* const c = std::get_if<telegram::pre_checkout_query>(&update.what))
-        what = {{"id", c->id}, {"from", user_json(c->from)}, {"currency", "XTR"},
+    json content;
+    if (const auto* const m = std::get_if<telegram::message>(&update.payload))
+        content = message_json(*m, for_bot);
+    else if (const auto* const p = std::get_if<telegram::callback_query>(&update.payload))
+        content = {{"id", p->id}, {"from", user_json(p->from)},
+            {"message", message_json(p->button_message, for_bot)}, {"chat_instance", p->chat_instance},
+            {"data", p->data}};
+    else if (const auto* const c = std::get_if<telegram::pre_checkout_query>(&update.payload))
+        content = {{"id", c->id}, {"from", user_json(c->from)}, {"currency", "XTR"},
             {"total_amount", c->invoice->stars}, {"invoice_payload", c->invoice->payload}};
-    else if (const auto* const changed = std::get_if<telegram::subscription_update>(&update.what))
-        what = {{"user", user_json(changed->from)}, {"invoice_payload", changed->payload},
+    else if (const auto* const changed = std::get_if<telegram::subscription_update>(&update.payload))
+        content = {{"user", user_json(changed->from)}, {"invoice_payload", changed->payload},
             {"state", base::name_of(changed->state)}};
-    else if (const auto* const r = std::get_if<telegram::join_request>(&update.what))
-        what = {{"chat", chat_json(r->chat)}, {"from", user_json(r->from)}, {"user_chat_id", r->from},
+    else if (const auto* const r = std::get_if<telegram::join_request>(&update.payload))
+        content = {{"chat", chat_json(r->chat)}, {"from", user_json(r->from)}, {"user_chat_id", r->from},
             {"date", unix_time(r->at)}, {"invite_link", invite_link_json(r->link, for_bot.id)}};
     else {
-        const auto& change = std::get<telegram::member_update>(update.what);
-        what = {{"chat", chat_json(change.chat)}, {"from", user_json(change.from)},
+        const auto& change = std::get<telegram::member_update>(update.payload);
+        content = {{"chat", chat_json(change.chat)}, {"from", user_json(change.from)},
             {"date", unix_time(change.at)},
-            {"old_chat_member", member_json(change.chat, change.who, change.was)},
-            {"new_chat_member", member_json(change.chat, change.who, change.is)}};
+            {"old_chat_member", member_json(change.chat, change.user, change.old_member)},
+            {"new_chat_member", member_json(change.chat, change.user, change.new_member)}};
         if (change.link)
-            what["invite_link"] = invite_link_json(*change.link, for_bot.id);
+            content["invite_link"] = invite_link_json(*change.link, for_bot.id);
     }
-    return {{"update_id", update.id}, {std::string(update.type()), std::move(what)}};
+    return {{"update_id", update.id}, {std::string(update.type()), std::move(content)}};
 }
 
 json telegram_json::gift_json(const telegram::gift& gift, std::int64_t for_bot) const
@@ -243,31 +245,32 @@ json telegram_json::transaction_json(
         return {{"id", transaction.gift->transaction}, {"date", unix_time(transaction.at)},
             {"receiver", receiver}, {"amount", transaction.gift->stars()}};
     }
-    const auto& of = *transaction.what.of;
-    return {{"id", transaction.what.charge}, {"amount", of.stars}, {"date", unix_time(transaction.at)},
-        {transaction.what.is_refund ? "receiver" : "source",
+    const auto& invoice = *transaction.receipt.invoice;
+    return {{"id", transaction.receipt.charge}, {"amount", invoice.stars},
+        {"date", unix_time(transaction.at)},
+        {transaction.receipt.is_refund ? "receiver" : "source",
             {{"type", "user"}, {"transaction_type", "invoice_payment"},
-                {"user", user_json(transaction.person)}, {"invoice_payload", of.payload}}}};
+                {"user", user_json(transaction.person)}, {"invoice_payload", invoice.payload}}}};
 }
 
 json telegram_json::entities_json(const std::vector<telegram::entity>& list) const
 {
     auto out = json::array();
     for (const auto& entity : list) {
-        json one{{"offset", entity.offset}, {"length", entity.length}, {"type", entity.type}};
+        json item{{"offset", entity.offset}, {"length", entity.length}, {"type", entity.type}};
         if (entity.type == "text_link")
-            one["url"] = entity.about;
-        else if (entity.type == "pre" && !entity.about.empty())
-            one["language"] = entity.about;
+            item["url"] = entity.argument;
+        else if (entity.type == "pre" && !entity.argument.empty())
+            item["language"] = entity.argument;
         else if (entity.type == "custom_emoji")
-            one["custom_emoji_id"] = entity.about;
+            item["custom_emoji_id"] = entity.argument;
         else if (entity.type == "text_mention")
-            one["user"] = user_json(to_integer(entity.about).value_or(0));
+            item["user"] = user_json(to_integer(entity.argument).value_or(0));
         else if (entity.type == "date_time") {
-            one["unix_time"] = to_integer(entity.about).value_or(0);
-            one["date_time_format"] = entity.format;
+            item["unix_time"] = to_integer(entity.argument).value_or(0);
+            item["date_time_format"] = entity.format;
         }
-        out.push_back(std::move(one));
+        out.push_back(std::move(item));
     }
     return out;
 }
@@ -278,19 +281,19 @@ json telegram_json::inline_keyboard_json(const telegram::inline_keyboard& rows)
     for (const auto& row : rows) {
         auto line = json::array();
         for (const auto& button : row) {
-            json one{{"text", button.text}};
+            json item{{"text", button.text}};
             if (!button.style.empty())
-                one["style"] = button.style;
+                item["style"] = button.style;
             if (button.action == "pay")
-                one["pay"] = true;
+                item["pay"] = true;
             else if (button.action == "web_app")
-                one["web_app"] = {{"url", button.value}};
+                item["web_app"] = {{"url", button.value}};
             else if (button.action == "copy_text")
-                one["copy_text"] = {{"text", button.value}};
+                item["copy_text"] = {{"text", button.value}};
             else
                 // A login_url button is shown as a plain url button.
-                one[button.action == "login_url" ? "url" : button.action] = button.value;
-            line.push_back(std::move(one));
+                item[button.action == "login_url" ? "url" : button.action] = button.value;
+            line.push_back(std::move(item));
         }
         out.push_back(std::move(line));
     }

@@ -53,49 +53,49 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         }
         if (!bot.webhook)
             return;
-        const auto mine = runs[bot.id] = std::make_shared<delivery_run>();
+        const auto run = runs[bot.id] = std::make_shared<delivery_run>();
         running.spawn("telegram webhook",
-            [self = shared_from_this(), id = bot.id, mine] { return self->run_delivery_loop(id, mine); });
+            [self = shared_from_this(), id = bot.id, run] { return self->run_delivery_loop(id, run); });
     }
 
-    async::task<void> run_delivery_loop(std::int64_t id, std::shared_ptr<delivery_run> mine)
+    async::task<void> run_delivery_loop(std::int64_t id, std::shared_ptr<delivery_run> run)
     {
-        while (!mine->is_over) {
+        while (!run->is_over) {
             auto* const bot = state.messenger.find_bot(id);
             if (bot == nullptr || !bot->webhook)
                 co_return;
             const auto now = steady_clock::now();
             const auto& queue = bot->updates.waiting();
-            for (auto at = queue.upper_bound(mine->plan.last_added()); at != queue.end(); ++at)
-                mine->plan.add(at->first, at->second.ordering_key(), now);
-            while (mine->in_flight < bot->webhook->max_connections) {
-                const auto update = mine->plan.take_next_due(now);
+            for (auto at = queue.upper_bound(run->plan.last_added()); at != queue.end(); ++at)
+                run->plan.add(at->first, at->second.ordering_key(), now);
+            while (run->in_flight < bot->webhook->max_connections) {
+                const auto update = run->plan.take_next_due(now);
                 if (!update)
                     break;
-                ++mine->in_flight;
-                running.spawn("telegram webhook", [self = shared_from_this(), id, mine, update = *update] {
-                    return self->deliver_update(id, mine, update);
+                ++run->in_flight;
+                running.spawn("telegram webhook", [self = shared_from_this(), id, run, update = *update] {
+                    return self->deliver_update(id, run, update);
                 });
             }
             std::chrono::milliseconds until_next = std::chrono::hours(1);
-            if (const auto due = mine->plan.next_due())
+            if (const auto due = run->plan.next_due())
                 until_next = std::chrono::ceil<std::chrono::milliseconds>(*due - now);
-            if (mine->in_flight >= bot->webhook->max_connections)
+            if (run->in_flight >= bot->webhook->max_connections)
                 until_next = std::chrono::hours(1); // until a delivery finishes
-            const auto how = co_await waiting.wait(until_next, webhook_wait_key(id));
-            if (how == wait_registry::outcome::stopped)
+            const auto outcome = co_await waiting.wait(until_next, webhook_wait_key(id));
+            if (outcome == wait_registry::outcome::stopped)
                 co_return;
         }
     }
 
-    async::task<void> deliver_update(std::int64_t id, std::shared_ptr<delivery_run> mine, std::int32_t number)
+    async::task<void> deliver_update(std::int64_t id, std::shared_ptr<delivery_run> run, std::int32_t number)
     {
         auto* bot = state.messenger.find_bot(id);
         if (bot != nullptr)
             bot->updates.drop_expired(state.now());
         if (bot == nullptr || !bot->webhook || !bot->updates.waiting().contains(number)) {
-            finish_delivery(id, *mine);
-            mine->plan.mark_done(number, steady_clock::now());
+            finish_delivery(id, *run);
+            run->plan.mark_done(number, steady_clock::now());
             co_return;
         }
         const auto scale = state.settings.telegram_time_scale;
@@ -110,9 +110,9 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         request.deadline = std::chrono::milliseconds(delivery_timeout) / scale;
         const auto response = co_await client.send(std::move(request));
 
-        finish_delivery(id, *mine);
+        finish_delivery(id, *run);
         bot = state.messenger.find_bot(id);
-        if (mine->is_over || bot == nullptr || !bot->webhook)
+        if (run->is_over || bot == nullptr || !bot->webhook)
             co_return;
         auto& hook = *bot->webhook;
         const bool is_taken = response && response->status >= 200 && response->status < 300;
@@ -123,7 +123,7 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         }
         if (is_taken) {
             bot->updates.drop(number);
-            mine->plan.mark_done(number, steady_clock::now());
+            run->plan.mark_done(number, steady_clock::now());
             if (owner.on_reply && !response->body.empty())
                 owner.on_reply(*bot, response->body);
             co_return;
@@ -132,19 +132,19 @@ struct telegram_webhooks::impl : std::enable_shared_from_this<telegram_webhooks:
         hook.last_error = response ? "Wrong response from the webhook: " + std::to_string(response->status)
                           : response.error().code == http::errc::not_sent ? "Connection refused"
                                                                           : "Read timeout expired";
-        const auto asked = response ? response->retry_after() : std::nullopt;
-        const auto seconds = asked ? std::chrono::ceil<std::chrono::seconds>(*asked).count() : 0;
+        const auto retry_after = response ? response->retry_after() : std::nullopt;
+        const auto seconds = retry_after ? std::chrono::ceil<std::chrono::seconds>(*retry_after).count() : 0;
         const auto wait =
-            mine->plan.schedule_retry(number, steady_clock::now(), static_cast<int>(seconds), scale);
+            run->plan.schedule_retry(number, steady_clock::now(), static_cast<int>(seconds), scale);
         // Drop an update that would expire before its retry.
         const auto update = bot->updates.waiting().find(number);
         if (update != bot->updates.waiting().end() && update->second.expires_at < state.now() + wait)
             bot->updates.drop(number);
     }
 
-    void finish_delivery(std::int64_t id, delivery_run& mine)
+    void finish_delivery(std::int64_t id, delivery_run& run)
     {
-        --mine.in_flight;
+        --run.in_flight;
         waiting.notify(webhook_wait_key(id));
     }
 

@@ -25,13 +25,13 @@ http::response yookassa_response(int status, const json& body)
         status, body.dump(-1, ' ', false, json::error_handler_t::replace), "application/json;charset=UTF-8");
 }
 
-http::response yookassa_error(const yookassa::api_error& why)
+http::response yookassa_error(const yookassa::api_error& error)
 {
-    json body{{"type", "error"}, {"id", base::to_string(base::new_uuid())}, {"code", why.code},
-        {"description", why.what()}};
-    if (!why.parameter.empty())
-        body["parameter"] = why.parameter;
-    return yookassa_response(why.status, body);
+    json body{{"type", "error"}, {"id", base::to_string(base::new_uuid())}, {"code", error.code},
+        {"description", error.what()}};
+    if (!error.parameter.empty())
+        body["parameter"] = error.parameter;
+    return yookassa_response(error.status, body);
 }
 
 const yookassa::shop& authenticate_shop(const world& state, const http::request& request)
@@ -66,20 +66,20 @@ http::response run_idempotently(world& state, const yookassa::shop& shop, const 
     if (key.empty() || key.size() > 64)
         throw invalid_parameter("Idempotence-Key", "Idempotence key is missing or longer than 64 characters");
     const auto body = parse_json_body(request.body);
-    const auto asked = request.path + " " + body.dump();
-    if (const auto* const known = state.yookassa.find_cached_response(shop.id, key)) {
-        if (known->request != asked)
+    const auto fingerprint = request.path + " " + body.dump();
+    if (const auto* const cached = state.yookassa.find_cached_response(shop.id, key)) {
+        if (cached->request != fingerprint)
             throw invalid_parameter("Idempotence-Key", "Idempotence key duplicated");
-        return http::response::text(known->status, known->response, "application/json;charset=UTF-8");
+        return http::response::text(cached->status, cached->response, "application/json;charset=UTF-8");
     }
     http::response out;
     try {
         out = yookassa_response(200, act(body));
     }
-    catch (const yookassa::api_error& why) {
-        out = yookassa_error(why);
+    catch (const yookassa::api_error& error) {
+        out = yookassa_error(error);
     }
-    state.yookassa.cache_response(shop.id, key, {asked, out.status, out.body, {}});
+    state.yookassa.cache_response(shop.id, key, {fingerprint, out.status, out.body, {}});
     return out;
 }
 
@@ -121,7 +121,7 @@ json yookassa_list_page_json(
         throw invalid_parameter("limit", "A number from 1 to 100 is expected");
     auto at = all.rbegin();
     if (const auto cursor = request.query.get("cursor")) {
-        at = std::find_if(at, all.rend(), [&](const auto& one) { return one.id == *cursor; });
+        at = std::find_if(at, all.rend(), [&](const auto& item) { return item.id == *cursor; });
         if (at == all.rend())
             throw invalid_parameter("cursor", "Cursor is unknown");
         ++at;
@@ -161,31 +161,32 @@ json list_refunds(const world& state, const yookassa::shop& shop, const http::re
     const auto payment = request.query.get("payment_id"), status = request.query.get("status");
     return yookassa_list_page_json(
         state.yookassa.refunds(), request,
-        [&](const yookassa::refund& one) {
-            return one.shop == shop.id && created.matches(one.created_at) &&
-                   (!payment || one.payment == *payment) && (!status || base::name_of(one.state) == *status);
+        [&](const yookassa::refund& refund) {
+            return refund.shop == shop.id && created.matches(refund.created_at) &&
+                   (!payment || refund.payment == *payment) &&
+                   (!status || base::name_of(refund.state) == *status);
         },
-        [](const yookassa::refund& one) { return json_of(one); });
+        [](const yookassa::refund& refund) { return json_of(refund); });
 }
 
 json read_receipts(const world& state, const yookassa::shop& shop, const http::request& request)
 {
     const auto& all = state.yookassa.receipts();
     if (const auto item = request.path_parameters.find("item"); item != request.path_parameters.end()) {
-        const auto one = std::ranges::find(all, item->second, &yookassa::receipt::id);
-        if (one == all.end() || one->shop != shop.id)
+        const auto receipt = std::ranges::find(all, item->second, &yookassa::receipt::id);
+        if (receipt == all.end() || receipt->shop != shop.id)
             throw yookassa::api_error(
                 404, "not_found", "Receipt " + item->second + " doesn't exist", "receipt_id");
-        return json_of(*one);
+        return json_of(*receipt);
     }
     const auto payment = request.query.get("payment_id"), refund = request.query.get("refund_id");
     return yookassa_list_page_json(
         all, request,
-        [&](const yookassa::receipt& one) {
-            return one.shop == shop.id && (!payment || one.payment == *payment) &&
-                   (!refund || one.refund == *refund);
+        [&](const yookassa::receipt& receipt) {
+            return receipt.shop == shop.id && (!payment || receipt.payment == *payment) &&
+                   (!refund || receipt.refund == *refund);
         },
-        [](const yookassa::receipt& one) { return json_of(one); });
+        [](const yookassa::receipt& receipt) { return json_of(receipt); });
 }
 
 // The response says "pending", because the cash register has not answered yet. A second call with another key makes a
@@ -219,10 +220,10 @@ json handle_yookassa_get(
                    : json_of(require_payment(state, shop, item->second), shop);
     if (item == request.path_parameters.end())
         return list_refunds(state, shop, request);
-    const auto* const one = state.yookassa.find_refund(item->second);
-    if (one == nullptr || one->shop != shop.id)
+    const auto* const refund = state.yookassa.find_refund(item->second);
+    if (refund == nullptr || refund->shop != shop.id)
         throw yookassa::api_error(404, "not_found", "Refund " + item->second + " doesn't exist", "refund_id");
-    return json_of(*one);
+    return json_of(*refund);
 }
 
 json post_payment(
@@ -240,13 +241,14 @@ json refund_payment(world& state, const yookassa::shop& shop, const nlohmann::js
         throw invalid_parameter("payment_id", "A payment's id is expected");
     auto& payment = require_payment(state, shop, id->get<std::string>());
     const auto amount = read_amount(body, "amount");
-    const auto why = body.find("description");
+    const auto description = body.find("description");
     // For a full refund, YooKassa derives the receipt from the payment's receipt.
     auto items = amount == payment.amount && !body.contains("receipt") ? payment.params.items
                                                                        : check_receipt(body, shop, amount);
     return json_of(state.yookassa.create_refund(payment, amount,
-        why == body.end() || !why->is_string() ? std::string() : why->get<std::string>(), std::move(items),
-        "api"));
+        description == body.end() || !description->is_string() ? std::string()
+                                                               : description->get<std::string>(),
+        std::move(items), "api"));
 }
 
 json capture_or_cancel(
@@ -296,8 +298,8 @@ try {
                                       : refund_payment(state, shop, body);
     });
 }
-catch (const yookassa::api_error& why) {
-    return yookassa_error(why);
+catch (const yookassa::api_error& error) {
+    return yookassa_error(error);
 }
 
 } // namespace coursegate::sandbox

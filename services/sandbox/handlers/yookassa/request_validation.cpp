@@ -21,11 +21,11 @@ constexpr std::array payment_subjects{"commodity", "excise", "job", "service", "
     "property_right", "non_operating_gain", "insurance_premium", "sales_tax", "resort_fee", "composite",
     "another"};
 
-const nlohmann::json& json_field_or_null(const nlohmann::json& in, const std::string& name)
+const nlohmann::json& json_field_or_null(const nlohmann::json& object, const std::string& name)
 {
-    static const nlohmann::json nothing;
-    const auto at = in.find(name);
-    return at == in.end() ? nothing : *at;
+    static const nlohmann::json null_value;
+    const auto at = object.find(name);
+    return at == object.end() ? null_value : *at;
 }
 
 std::size_t count_characters(const std::string& text)
@@ -34,101 +34,101 @@ std::size_t count_characters(const std::string& text)
         std::ranges::count_if(text, [](char c) { return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; }));
 }
 
-std::string read_short_text(
-    const nlohmann::json& in, const std::string& name, std::size_t max_value, const std::string& inside = {})
+std::string read_short_text(const nlohmann::json& object, const std::string& name, std::size_t max_value,
+    const std::string& prefix = {})
 {
-    const auto& value = json_field_or_null(in, name);
+    const auto& value = json_field_or_null(object, name);
     if (value.is_null())
         return {};
     if (!value.is_string() || count_characters(value.get<std::string>()) > max_value)
         throw invalid_parameter(
-            inside + name, "A text of " + std::to_string(max_value) + " characters at most is expected");
+            prefix + name, "A text of " + std::to_string(max_value) + " characters at most is expected");
     return value.get<std::string>();
 }
 
 template <std::size_t N>
-void check_enum_value(const nlohmann::json& in, const std::string& name,
-    const std::array<const char*, N>& known, const std::string& inside)
+void check_enum_value(const nlohmann::json& object, const std::string& name,
+    const std::array<const char*, N>& allowed, const std::string& prefix)
 {
-    const auto word = read_short_text(in, name, 64, inside);
-    if (!word.empty() && std::ranges::find(known, word) == known.end())
-        throw invalid_parameter(inside + name, "Unknown value: " + word);
+    const auto word = read_short_text(object, name, 64, prefix);
+    if (!word.empty() && std::ranges::find(allowed, word) == allowed.end())
+        throw invalid_parameter(prefix + name, "Unknown value: " + word);
 }
 
-void check_code(const nlohmann::json& in, const std::string& name, int max_value, bool is_required,
-    const std::string& inside)
+void check_code(const nlohmann::json& object, const std::string& name, int max_value, bool is_required,
+    const std::string& prefix)
 {
-    const auto& value = json_field_or_null(in, name);
+    const auto& value = json_field_or_null(object, name);
     if (value.is_null() && !is_required)
         return;
     if (!value.is_number_integer() || value < 1 || value > max_value)
         throw invalid_parameter(
-            inside + name, "A number from 1 to " + std::to_string(max_value) + " is expected");
+            prefix + name, "A number from 1 to " + std::to_string(max_value) + " is expected");
 }
 
-yookassa::receipt_item read_receipt_item(const nlohmann::json& item, const std::string& inside)
+yookassa::receipt_item read_receipt_item(const nlohmann::json& item, const std::string& prefix)
 {
     if (!item.is_object())
-        throw invalid_parameter(inside, "An object is expected");
-    if (read_short_text(item, "description", 128, inside).empty())
-        throw invalid_parameter(inside + "description", "Receipt item has no description");
+        throw invalid_parameter(prefix, "An object is expected");
+    if (read_short_text(item, "description", 128, prefix).empty())
+        throw invalid_parameter(prefix + "description", "Receipt item has no description");
     constexpr int thousandths = 3;
     const auto& quantity = json_field_or_null(item, "quantity");
     const auto count = quantity.is_number() ? parse_decimal(quantity.dump(), thousandths) : std::nullopt;
     if (!count || *count < 1)
-        throw invalid_parameter(inside + "quantity", "A positive number is expected");
-    check_code(item, "vat_code", 12, true, inside);
-    check_enum_value(item, "payment_mode", payment_modes, inside);
-    check_enum_value(item, "payment_subject", payment_subjects, inside);
-    return {item.at("description").get<std::string>(), *count, read_amount(item, "amount", inside),
+        throw invalid_parameter(prefix + "quantity", "A positive number is expected");
+    check_code(item, "vat_code", 12, true, prefix);
+    check_enum_value(item, "payment_mode", payment_modes, prefix);
+    check_enum_value(item, "payment_subject", payment_subjects, prefix);
+    return {item.at("description").get<std::string>(), *count, read_amount(item, "amount", prefix),
         item.at("vat_code").get<int>(), read_short_text(item, "payment_mode", 64),
         read_short_text(item, "payment_subject", 64)};
 }
 
 // Checks the customer and the tax system, too.
 yookassa::receipt_items read_receipt_items(
-    const nlohmann::json& receipt, std::int64_t amount, const std::string& inside)
+    const nlohmann::json& receipt, std::int64_t amount, const std::string& prefix)
 {
     const auto& customer = json_field_or_null(receipt, "customer");
     const auto email =
-        customer.is_object() ? read_short_text(customer, "email", 254, inside + "customer.") : "";
+        customer.is_object() ? read_short_text(customer, "email", 254, prefix + "customer.") : "";
     const auto phone =
-        customer.is_object() ? read_short_text(customer, "phone", 15, inside + "customer.") : "";
+        customer.is_object() ? read_short_text(customer, "phone", 15, prefix + "customer.") : "";
     if (email.empty() && phone.empty())
-        throw invalid_parameter(inside + "customer", "Customer's email or phone is expected");
+        throw invalid_parameter(prefix + "customer", "Customer's email or phone is expected");
     if (!email.empty() && email.find('@') == std::string::npos)
-        throw invalid_parameter(inside + "customer.email", "Email is malformed");
+        throw invalid_parameter(prefix + "customer.email", "Email is malformed");
     if (phone.find_first_not_of("0123456789") != std::string::npos)
-        throw invalid_parameter(inside + "customer.phone", "Digits only are expected, as in 79000000000");
-    check_code(receipt, "tax_system_code", 6, false, inside);
+        throw invalid_parameter(prefix + "customer.phone", "Digits only are expected, as in 79000000000");
+    check_code(receipt, "tax_system_code", 6, false, prefix);
     const auto& items = json_field_or_null(receipt, "items");
     if (!items.is_array() || items.empty() || items.size() > 100)
-        throw invalid_parameter(inside + "items", "From 1 to 100 items are expected");
+        throw invalid_parameter(prefix + "items", "From 1 to 100 items are expected");
     yookassa::receipt_items out;
     std::int64_t sum = 0;
     for (std::size_t i = 0; i < items.size(); ++i)
         sum +=
-            out.emplace_back(read_receipt_item(items[i], inside + "items[" + std::to_string(i) + "].")).sum();
+            out.emplace_back(read_receipt_item(items[i], prefix + "items[" + std::to_string(i) + "].")).sum();
     if (sum != amount)
         throw invalid_parameter(
-            inside + "items", "Sum of receipt items " + format_decimal(sum, rouble_digits) +
+            prefix + "items", "Sum of receipt items " + format_decimal(sum, rouble_digits) +
                                   " is not the amount " + format_decimal(amount, rouble_digits));
     return out;
 }
 
-std::map<std::string, std::string> read_metadata(const nlohmann::json& in)
+std::map<std::string, std::string> read_metadata(const nlohmann::json& object)
 {
     std::map<std::string, std::string> out;
-    const auto& given = json_field_or_null(in, "metadata");
-    if (given.is_null())
+    const auto& field = json_field_or_null(object, "metadata");
+    if (field.is_null())
         return out;
-    if (!given.is_object() || given.size() > 16)
+    if (!field.is_object() || field.size() > 16)
         throw invalid_parameter("metadata", "An object with 16 keys at most is expected");
-    for (const auto& [name, value] : given.items()) {
+    for (const auto& [name, value] : field.items()) {
         if (count_characters(name) > 32 || !value.is_string())
             throw invalid_parameter(
                 "metadata", "Keys of 32 characters at most and texts as values are expected");
-        out[name] = read_short_text(given, name, 512, "metadata.");
+        out[name] = read_short_text(field, name, 512, "metadata.");
     }
     return out;
 }
@@ -157,19 +157,19 @@ nlohmann::json parse_json_body(const std::string& body)
     return out;
 }
 
-std::int64_t read_amount(const nlohmann::json& in, const std::string& name, const std::string& inside)
+std::int64_t read_amount(const nlohmann::json& object, const std::string& name, const std::string& prefix)
 {
-    const auto& given = json_field_or_null(in, name);
-    const auto path = inside + name;
-    if (!given.is_object())
+    const auto& field = json_field_or_null(object, name);
+    const auto path = prefix + name;
+    if (!field.is_object())
         throw invalid_parameter(path, "Amount is missing");
-    const auto& value = json_field_or_null(given, "value");
+    const auto& value = json_field_or_null(field, "value");
     const auto text = value.is_string() ? value.get<std::string>() : std::string();
     const auto out = parse_decimal(text, rouble_digits);
     const auto point = text.find('.');
     if (!out || (point != std::string::npos && text.size() - point != 3))
         throw invalid_parameter(path + ".value", "A text like 100.00 is expected");
-    if (json_field_or_null(given, "currency") != "RUB")
+    if (json_field_or_null(field, "currency") != "RUB")
         throw invalid_parameter(path + ".currency", "This shop takes roubles only");
     return *out;
 }
@@ -204,11 +204,11 @@ yookassa::receipt read_receipt(const nlohmann::json& body, const yookassa::shop&
     if (!settlements.is_array() || settlements.empty())
         throw invalid_parameter("settlements", "At least one settlement is expected");
     std::int64_t sum = 0;
-    for (const auto& one : settlements) {
-        const auto method = read_short_text(one, "type", 64, "settlements.");
+    for (const auto& settlement : settlements) {
+        const auto method = read_short_text(settlement, "type", 64, "settlements.");
         if (std::ranges::find(settlement_types, method) == settlement_types.end())
             throw invalid_parameter("settlements.type", "Unknown value: " + method);
-        sum += out.settlements.emplace_back(method, read_amount(one, "amount", "settlements.")).second;
+        sum += out.settlements.emplace_back(method, read_amount(settlement, "amount", "settlements.")).second;
     }
     out.items = read_receipt_items(body, sum, "");
     return out;

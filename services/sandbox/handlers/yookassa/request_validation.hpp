@@ -12,7 +12,8 @@ namespace coursegate::sandbox {
 
 // All of them throw yookassa::api_error.
 nlohmann::json parse_json_body(const std::string& body); // an empty body is {}
-std::int64_t read_amount(const nlohmann::json& in, const std::string& name, const std::string& inside = {});
+std::int64_t read_amount(
+    const nlohmann::json& object, const std::string& name, const std::string& prefix = {});
 yookassa::payment_params read_payment(const nlohmann::json& body, const yookassa::shop& shop);
 
 // Checks a receipt by the rules of 54-FZ: it has a recipient, each item has its tax, and the items sum to the

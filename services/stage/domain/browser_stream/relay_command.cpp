@@ -43,8 +43,9 @@ std::vector<std::string> browser_relay_command(
 std::string redact_stream_key(std::string errors, std::string_view target)
 {
     const auto secret = target.substr(target.rfind('=') + 1);
-    for (auto at = errors.find(secret); at != std::string::npos; at = errors.find(secret, at + 1))
-        errors.replace(at, secret.size(), "***");
+    for (auto offset = errors.find(secret); offset != std::string::npos;
+        offset = errors.find(secret, offset + 1))
+        errors.replace(offset, secret.size(), "***");
     return errors;
 }
 

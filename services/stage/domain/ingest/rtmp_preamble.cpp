@@ -88,11 +88,11 @@ std::optional<offered_key> parse_stream_key(std::string_view text)
 {
     constexpr std::string_view separator = "?key=";
     constexpr std::size_t digits = 32;
-    const auto at = text.find(separator);
-    if (at == std::string_view::npos)
+    const auto offset = text.find(separator);
+    if (offset == std::string_view::npos)
         return std::nullopt;
-    const auto show_id = base::parse_uuid(text.substr(0, at));
-    const auto secret = text.substr(at + separator.size(), digits);
+    const auto show_id = base::parse_uuid(text.substr(0, offset));
+    const auto secret = text.substr(offset + separator.size(), digits);
     if (!show_id || secret.size() != digits ||
         secret.find_first_not_of("0123456789abcdef") != std::string_view::npos)
         return std::nullopt;

@@ -13,10 +13,10 @@ constexpr unsigned flv_video = 9;
 constexpr unsigned flv_h264 = 7;
 constexpr unsigned flv_aac = 10;
 
-unsigned flv_number(std::string_view bytes, std::size_t at, std::size_t size = 1)
+unsigned flv_number(std::string_view bytes, std::size_t offset, std::size_t size = 1)
 {
     unsigned out = 0;
-    for (const char byte : bytes.substr(at, size))
+    for (const char byte : bytes.substr(offset, size))
         out = out << 8 | static_cast<unsigned char>(byte);
     return out;
 }
@@ -80,13 +80,14 @@ flv_summary summarize_flv(std::istream& flv, time_span part)
             continue;
         }
         start = start.value_or(tag.seconds);
-        const double at = tag.seconds - *start;
-        if (tag.type != flv_video || at < begins || at >= part.ends || !(last_frame || tag.is_keyframe()))
+        const double elapsed = tag.seconds - *start;
+        if (tag.type != flv_video || elapsed < begins || elapsed >= part.ends ||
+            !(last_frame || tag.is_keyframe()))
             continue;
         // A small step back is a reordered frame, and cancels out. A large one is a clock that has started again.
-        if (const double step = at - last_frame.value_or(at); step > -1)
+        if (const double step = elapsed - last_frame.value_or(elapsed); step > -1)
             seconds += std::min(step, 1.0);
-        last_frame = at;
+        last_frame = elapsed;
     }
     return {video.has_changed, audio.has_changed, seconds};
 }

@@ -48,10 +48,10 @@ inline bool crosses_go_live(const recorded_segment& segment, const aired_span& s
 // seconds begins with the segment, unless those seconds are the preview. A segment of the preview that was closed in
 // time has no part.
 inline std::vector<time_span> spans_to_keep(
-    const recorded_segment& segment, const std::vector<aired_span>& wanted)
+    const recorded_segment& segment, const std::vector<aired_span>& aired_spans)
 {
     std::vector<time_span> out;
-    for (const auto& span : wanted) {
+    for (const auto& span : aired_spans) {
         const time_span part{span.begins - segment.written.begins, span.ends - segment.written.begins};
         const bool has_preview = crosses_go_live(segment, span);
         if (has_preview && segment.written.ends < span.begins + 2)

@@ -20,6 +20,6 @@ struct encoder_timing
 
 // `segments` are the connection's part of the playlist, oldest first. Only the origin's times count, so it does not
 // matter when or how often this is called, or that segments were missed while stage was down.
-encoder_timing judge_timing(const encoder_timing& before, std::span<const playlist_segment> segments);
+encoder_timing assess_timing(const encoder_timing& before, std::span<const playlist_segment> segments);
 
 } // namespace coursegate::stage

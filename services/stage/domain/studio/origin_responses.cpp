@@ -10,9 +10,9 @@ namespace {
 // Moves `text` behind the next `mark`. False, and an empty `text`, if there is none.
 bool skip_past(std::string_view& text, std::string_view mark)
 {
-    const auto at = text.find(mark);
-    text = at == std::string_view::npos ? std::string_view() : text.substr(at + mark.size());
-    return at != std::string_view::npos;
+    const auto offset = text.find(mark);
+    text = offset == std::string_view::npos ? std::string_view() : text.substr(offset + mark.size());
+    return offset != std::string_view::npos;
 }
 
 // The content of the first element `name`. The origin escapes what encoders say, so no text looks like a tag.
@@ -42,15 +42,15 @@ rtmp_publisher parse_publisher(std::string_view stream, std::string_view client)
     const auto number = [&](const char* name) {
         return parse_leading_number<std::int64_t>(xml_element_content(stream, name));
     };
-    const auto up_to = [&](const char* name, int max_value) { // an encoder may claim any number
+    const auto read_clamped = [&](const char* name, int max_value) { // an encoder may claim any number
         const auto n = number(name);
         return n > 0 && n <= max_value ? static_cast<int>(n) : 0;
     };
     rtmp_publisher out{std::string(xml_element_content(stream, "name")),
         parse_leading_number<std::int64_t>(xml_element_content(client, "id"))};
-    out.width = up_to("width", 16'384);
-    out.height = up_to("height", 16'384);
-    out.frame_rate = up_to("frame_rate", 240);
+    out.width = read_clamped("width", 16'384);
+    out.height = read_clamped("height", 16'384);
+    out.frame_rate = read_clamped("frame_rate", 240);
     const auto video = xml_element_content(stream, "video");
     const auto audio = xml_element_content(stream, "audio");
     out.video_codec = xml_element_content(video, "codec");

@@ -20,17 +20,17 @@
 namespace coursegate::stage {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_chart_bars = 240;
 
 async::task<std::pair<stream, stream_analytics>> load_requested_analytics(
-    const context& ctx, http::request& request, const visitor& who, const char* parameter)
+    const context& ctx, http::request& request, const visitor& viewer, const char* parameter)
 {
     const auto id = site::path_uuid(request, parameter);
     site::query_reader(request).reject_unread_fields();
     co_return co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = stream_for_staff_view(tx, who, id);
+        const auto s = stream_for_staff_view(tx, viewer, id);
         return std::pair(s, load_stream_analytics(tx, s));
     });
 }
@@ -89,11 +89,11 @@ nlohmann::json stream_charts_data(const stream& stream, const stream_analytics& 
 {
     const auto step = (analytics.minutes.size() + max_chart_bars - 1) / max_chart_bars;
     const auto bars = group_minutes_into_bars(analytics.minutes, step);
-    site::chart chart{"viewers", tr.text(say("Viewers by minute")),
-        tr.text(say("Time")) + " (" + site::format_time_zone(tr, stream.time_zone, bars.front().minute) + ")",
+    site::chart chart{"viewers", tr.text(msg("Viewers by minute")),
+        tr.text(msg("Time")) + " (" + site::format_time_zone(tr, stream.time_zone, bars.front().minute) + ")",
         site::count_scale(tr)};
-    site::chart_series viewers{tr.text(say("Viewers"))};
-    site::chart_series offers{tr.text(say("Offer below the video")), site::chart_style::band};
+    site::chart_series viewers{tr.text(msg("Viewers"))};
+    site::chart_series offers{tr.text(msg("Offer below the video")), site::chart_style::band};
     for (const auto& bar : bars) {
         chart.points.push_back({bar.clock, bar.clock});
         viewers.values.emplace_back(bar.viewers);
@@ -101,7 +101,7 @@ nlohmann::json stream_charts_data(const stream& stream, const stream_analytics& 
         offers.texts.push_back(bar.offer);
     }
     site::chart_series compared{
-        tr.text(say("Previous event: {title}"), {{"title", previous.title}}), site::chart_style::comparison};
+        tr.text(msg("Previous event: {title}"), {{"title", previous.title}}), site::chart_style::comparison};
     for (std::size_t i = 0; i < previous.viewers.size(); ++i) {
         compared.values.resize(i / step + 1);
         compared.values.back() = std::max(compared.values.back().value_or(0), previous.viewers[i]);
@@ -110,14 +110,14 @@ nlohmann::json stream_charts_data(const stream& stream, const stream_analytics& 
     auto out = nlohmann::json::array({site::chart_json(chart)});
 
     for (const auto currency : revenue_currencies(analytics.revenue_totals)) {
-        site::chart_series revenue{tr.text(say("Sales and tips"))};
+        site::chart_series revenue{tr.text(msg("Sales and tips"))};
         for (const auto& m : bars)
             revenue.values.emplace_back(amount_in_currency(m.revenue_totals.sales, currency) +
                                         amount_in_currency(m.revenue_totals.tip, currency));
         const std::string code(base::to_string(currency));
         if (std::ranges::max(revenue.values) > 0)
             out.push_back(
-                site::chart_json({"revenue-" + code, tr.text(say("Revenue by minute")) + ", " + code,
+                site::chart_json({"revenue-" + code, tr.text(msg("Revenue by minute")) + ", " + code,
                     chart.axis, site::money_scale(tr, currency), chart.points, {revenue, offers}}));
     }
     return out;
@@ -128,7 +128,7 @@ nlohmann::json rating_summary_data(const stream_analytics& analytics, const site
 {
     std::int64_t count = 0, sum = 0;
     nlohmann::json out{{"comments", site::json_of(analytics.comments)}};
-    site::row_chart chart{tr.text(say("Stream rating")), {}};
+    site::row_chart chart{tr.text(msg("Stream rating")), {}};
     for (std::int64_t stars = 5; stars >= 1; --stars) {
         const auto ratings = analytics.stars.at(static_cast<std::size_t>(stars - 1));
         count += ratings;
@@ -139,24 +139,24 @@ nlohmann::json rating_summary_data(const stream_analytics& analytics, const site
         return nullptr;
     const auto tenths = (sum * 10 + count / 2) / count;
     out.update({{"chart", site::distribution_json(tr, chart)},
-        {"counted", tr.plural(say("{n} rating"), say("{n} ratings"), count)},
+        {"counted", tr.plural(msg("{n} rating"), msg("{n} ratings"), count)},
         {"average", std::to_string(tenths / 10) + (tr.language() == "en" ? "." : ",") +
                         std::to_string(tenths % 10)}});
     return out;
 }
 
 async::task<http::response> stream_analytics_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto found = co_await load_requested_analytics(ctx, request, who, "id");
+    const auto found = co_await load_requested_analytics(ctx, request, viewer, "id");
     const auto& [stream, analytics] = found;
     const auto& audience = analytics.audience;
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto minutes = [&](std::int64_t seconds) { return tr.number((seconds + 30) / 60); };
     nlohmann::json data{{"show_id", base::to_string(stream.show_id)}, {"title", stream.title},
-        {"header", event_header_data(ctx, who, stream, "analytics")}, {"studio", stream.studio_path()},
+        {"header", event_header_data(ctx, viewer, stream, "analytics")}, {"studio", stream.studio_path()},
         {"is_enabled", stream.has_begun() && !stream.is_over()},
-        {"has_people", site::rights_of(who, site::right::students).can_view(stream.course_id)},
+        {"has_people", site::rights_of(viewer, site::right::students).can_view(stream.course_id)},
         {"admitted", tr.number(audience.eligible_viewer_count)},
         {"watched", tr.number(audience.total_viewer_count)}, {"peak", tr.number(analytics.peak_viewer_count)},
         {"viewers_now", tr.number(audience.viewers_now)}, {"live_minutes", minutes(audience.live_seconds)},
@@ -179,23 +179,24 @@ async::task<http::response> stream_analytics_page(
         data["offers"].back().update(
             {{"offer", offer.title}, {"clock", offer.clock}, {"viewers", tr.number(offer.viewers)}});
     }
-    auto part = ctx.pages.render_content("live_analytics", data, reader_of(who));
+    auto part = ctx.pages.render_content("live_analytics", data, reader_of(viewer));
     part.is_wide = true;
     co_return to_response(part);
 }
 
-async::task<http::response> export_minutes_csv(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> export_minutes_csv(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto found = co_await load_requested_analytics(ctx, request, who, "id");
+    const auto found = co_await load_requested_analytics(ctx, request, viewer, "id");
     const auto& [stream, analytics] = found;
-    const site::page_translator tr(ctx.pages, who);
-    const site::csv_writer csv(who.language);
+    const site::page_translator tr(ctx.pages, viewer);
+    const site::csv_writer csv(viewer.language);
     const auto currencies = revenue_currencies(analytics.revenue_totals);
-    std::vector cells{std::string("UTC"), stream.time_zone, tr.text(say("Viewers")),
-        tr.text(say("Offer below the video")), tr.text(say("Orders"))};
+    std::vector cells{std::string("UTC"), stream.time_zone, tr.text(msg("Viewers")),
+        tr.text(msg("Offer below the video")), tr.text(msg("Orders"))};
     for (const auto currency : currencies)
-        for (const auto what : {say("Sales"), say("Tips")})
-            cells.push_back(tr.text(what) + ", " + std::string(base::to_string(currency)));
+        for (const auto label : {msg("Sales"), msg("Tips")})
+            cells.push_back(tr.text(label) + ", " + std::string(base::to_string(currency)));
     auto out = csv.format_row(cells);
     for (const auto& minute : analytics.minutes) {
         cells = {base::to_iso8601(minute.minute), minute.clock, std::to_string(minute.viewers), minute.offer,
@@ -209,10 +210,10 @@ async::task<http::response> export_minutes_csv(const context& ctx, http::request
 }
 
 async::task<http::response> stream_analytics_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto found = co_await load_requested_analytics(ctx, request, who, "show_id");
-    co_return http::response::json(200, site::json_of(found.second));
+    const auto analytics = co_await load_requested_analytics(ctx, request, viewer, "show_id");
+    co_return http::response::json(200, site::json_of(analytics.second));
 }
 
 } // namespace

@@ -17,6 +17,6 @@ std::vector<site::inner_route> viewer_list_routes(const context& ctx);
 std::vector<site::inner_route> rating_routes(const context& ctx);
 
 // Sets data["rating"] for live_rating.part.html, if the visitor may rate the stream.
-void add_rating_data(db::transaction& tx, const stream& stream, const visitor& who, nlohmann::json& data);
+void add_rating_data(db::transaction& tx, const stream& stream, const visitor& viewer, nlohmann::json& data);
 
 } // namespace coursegate::stage

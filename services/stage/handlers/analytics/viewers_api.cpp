@@ -22,7 +22,8 @@ viewer_search parse_viewer_search(site::query_reader& query)
     return out;
 }
 
-async::task<http::response> viewer_list_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> viewer_list_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     auto search = parse_viewer_search(query);
@@ -32,8 +33,8 @@ async::task<http::response> viewer_list_route(const context& ctx, http::request&
     query.reject_unread_fields();
     const auto show_id = site::path_uuid(request, "show_id");
     auto viewers = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto s = stream_for_staff_view(tx, who, show_id);
-        search.with_sales = site::rights_of(who, site::right::sales).can_view(s.course_id);
+        const auto s = stream_for_staff_view(tx, viewer, show_id);
+        search.with_sales = site::rights_of(viewer, site::right::sales).can_view(s.course_id);
         return list_viewers(tx, show_id, search);
     });
     nlohmann::json out{{"next_cursor", nullptr}};

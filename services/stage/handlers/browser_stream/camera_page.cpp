@@ -24,19 +24,19 @@ namespace coursegate::stage {
 namespace {
 
 async::task<http::response> browser_stream_page(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     co_return co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto stream = stream_for_staff_action(tx, who, show_id);
+        const auto stream = stream_for_staff_action(tx, viewer, show_id);
         nlohmann::json data{{"show_id", base::to_string(show_id)}, {"title", stream.title},
             {"may_stream_from_browser", may_encoder_publish(stream, base::now())}};
         std::vector<std::string> scripts{ctx.pages.asset_path("live_camera.js")};
-        add_chat_data(tx, ctx, stream, who, data, scripts);
+        add_chat_data(tx, ctx, stream, viewer, data, scripts);
         if (may_encoder_publish(
                 stream, base::now())) // this page must stay in the foreground, so it has the offer, too
-            add_sales_data(tx, ctx, stream, who, data, scripts);
-        auto part = ctx.pages.render_content("live_camera", data, reader_of(who));
+            add_sales_data(tx, ctx, stream, viewer, data, scripts);
+        auto part = ctx.pages.render_content("live_camera", data, reader_of(viewer));
         part.is_wide = true;
         part.scripts = std::move(scripts);
         return to_response(part);
@@ -62,19 +62,19 @@ video_chunk parse_video_chunk(const site::multipart& form)
 
 // The page retries a chunk until it gets a response. The chunk number makes this idempotent.
 async::task<http::response> receive_video_chunk(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     const auto chunk = parse_video_chunk(
         site::multipart::parse(request.headers.get("Content-Type").value_or(""), request.body));
     co_return co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto stream = stream_for_staff_action(tx, who, show_id);
+        const auto stream = stream_for_staff_action(tx, viewer, show_id);
         if (chunk.number == 0)
             ensure_stream_row(tx, show_id);
         const auto outcome =
             may_encoder_publish(stream, base::now()) ? accept_chunk(tx, show_id, chunk) : "ended";
         if (outcome == "begun")
-            audit_stream_action(tx, who.as_actor(request), stream, "stream.start_in_browser");
+            audit_stream_action(tx, viewer.as_actor(request), stream, "stream.start_in_browser");
         return http::response::json(200, {{"answer", outcome}, {"state", site::json_of(stream.state)},
                                              {"is_late", stream.is_late(base::now())}});
     });

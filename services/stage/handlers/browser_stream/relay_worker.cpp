@@ -54,32 +54,36 @@ private:
         running_.set(static_cast<double>(feeds_.running()));
         if (std::cmp_less(feeds_.running(), ctx_.settings.max_browser_streams)) {
             const bool is_last_slot = std::cmp_equal(feeds_.running() + 1, ctx_.settings.max_browser_streams);
-            auto take =
+            auto session =
                 co_await ctx_.db.autocommit([shows = relayed_shows_, is_last_slot](db::transaction& tx) {
                     return claim_ingest_session(tx, shows, is_last_slot);
                 });
-            if (take) {
-                relayed_shows_.push_back(take->show_id);
-                feeds_.spawn("take", std::bind_front(&relay_worker::relay_session_to_ffmpeg, this, *take));
+            if (session) {
+                relayed_shows_.push_back(session->show_id);
+                feeds_.spawn(
+                    "relay", std::bind_front(&relay_worker::relay_session_to_ffmpeg, this, *session));
                 co_return 0s;
             }
         }
         co_return feeds_.running() > 0 ? 500ms : db::fallback_interval;
     }
 
-    async::task<void> relay_session_to_ffmpeg(claimed_session take)
+    async::task<void> relay_session_to_ffmpeg(claimed_session session)
     {
         BOOST_SCOPE_EXIT_ALL(&)
         {
-            std::erase(relayed_shows_, take.show_id);
+            std::erase(relayed_shows_, session.show_id);
             loop_.wake(); // the show's next session may wait
         };
-        auto find_target = [&](db::transaction& tx) { return rtmp_target_url(tx, take.show_id); };
-        auto fetch = [&](db::transaction& tx) { return pop_pending_chunks(tx, take.ingest_session_id); };
-        auto lose = [&](db::transaction& tx) { mark_ingest_session_lost(tx, take.ingest_session_id); };
+        auto find_target = [&](db::transaction& tx) { return rtmp_target_url(tx, session.show_id); };
+        auto fetch = [&](db::transaction& tx) { return pop_pending_chunks(tx, session.ingest_session_id); };
+        auto mark_lost = [&](db::transaction& tx) {
+            mark_ingest_session_lost(tx, session.ingest_session_id);
+        };
         const auto target = co_await ctx_.db.transact(find_target);
         // After 12 hours the page starts a new session, as after any interruption.
-        child_process ffmpeg{browser_relay_command(take.container, take.is_h264, target), {.time = 12h}};
+        child_process ffmpeg{
+            browser_relay_command(session.container, session.is_h264, target), {.time = 12h}};
         while (!loop_.is_stopping() && !ffmpeg.has_ended()) {
             const auto chunks = co_await ctx_.db.transact(fetch);
             const bool is_written = co_await ffmpeg.write(chunks.bytes, 5s);
@@ -87,11 +91,11 @@ private:
                 break;
             co_await async::sleep_for(100ms);
         }
-        co_await ctx_.db.transact(lose);
+        co_await ctx_.db.transact(mark_lost);
         const auto result = co_await ffmpeg.close_input_and_wait(2s);
         if (!result.is_ok())
             log::info("ffmpeg exited early while relaying a browser stream",
-                {{"show_id", take.show_id}, {"status", result.status},
+                {{"show_id", session.show_id}, {"status", result.status},
                     {"detail", redact_stream_key(result.errors, target)}});
     }
 

@@ -14,97 +14,98 @@ using chat_write = site::stored_response (*)(
     db::transaction&, const http::request&, const visitor&, site::body_reader&);
 
 async::task<http::response> handle_chat_write(
-    chat_write action, const context& ctx, http::request& request, const visitor& who)
+    chat_write action, const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        auto out = action(tx, request, who, body);
+        auto out = action(tx, request, viewer, body);
         body.reject_unread_fields(); // a validation error rolls the action back
         return out;
     });
 }
 
 site::stored_response post_message(
-    db::transaction& tx, const http::request& request, const visitor& who, site::body_reader& body)
+    db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader& body)
 {
-    const auto by = require_participant(tx, request, who);
+    const auto by = require_participant(tx, request, viewer);
     return site::json_response(201, add_chat_message(tx, by, body.text("text"), base::new_uuid()));
 }
 
 site::stored_response post_reactions(
-    db::transaction& tx, const http::request& request, const visitor& who, site::body_reader& body)
+    db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader& body)
 {
     std::vector<std::int64_t> counts;
     for (const auto* kind : reaction_kinds)
         counts.push_back(body.optional_integer(kind, 0, max_reactions).value_or(0));
-    add_reactions(tx, require_participant(tx, request, who), counts, base::new_uuid());
+    add_reactions(tx, require_participant(tx, request, viewer), counts, base::new_uuid());
     return {204, ""};
 }
 
 site::stored_response put_chat_rules(
-    db::transaction& tx, const http::request& request, const visitor& who, site::body_reader& body)
+    db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader& body)
 {
-    const auto s = stream_for_moderation(tx, request, who);
+    const auto s = stream_for_moderation(tx, request, viewer);
     const auto slow_mode_seconds = body.integer("slow_mode_seconds");
-    set_chat_rules(tx, who.as_actor(request), s, slow_mode_seconds, body.flag("is_questions_only"));
+    set_chat_rules(tx, viewer.as_actor(request), s, slow_mode_seconds, body.flag("is_questions_only"));
     return {204, ""};
 }
 
 site::stored_response change_chat_pin(
-    db::transaction& tx, const http::request& request, const visitor& who, site::body_reader& body)
+    db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader& body)
 {
-    const auto s = stream_for_moderation(tx, request, who);
-    pin_message(tx, who.as_actor(request), s,
+    const auto s = stream_for_moderation(tx, request, viewer);
+    pin_message(tx, viewer.as_actor(request), s,
         request.method == "PUT" ? std::optional(body.integer("number")) : std::nullopt);
     return {204, ""};
 }
 
 site::stored_response delete_message(
-    db::transaction& tx, const http::request& request, const visitor& who, site::body_reader&)
+    db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader&)
 {
-    hide_message(
-        tx, who.as_actor(request), stream_for_moderation(tx, request, who), site::path_id(request, "number"));
+    hide_message(tx, viewer.as_actor(request), stream_for_moderation(tx, request, viewer),
+        site::path_id(request, "number"));
     return {204, ""};
 }
 
 site::stored_response create_chat_ban(
-    db::transaction& tx, const http::request& request, const visitor& who, site::body_reader& body)
+    db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader& body)
 {
-    const auto s = stream_for_moderation(tx, request, who);
+    const auto s = stream_for_moderation(tx, request, viewer);
     return site::json_response(
-        201, site::json_of(ban_sender(tx, who.as_actor(request), s, body.integer("number"))));
+        201, site::json_of(ban_sender(tx, viewer.as_actor(request), s, body.integer("number"))));
 }
 
 site::stored_response delete_chat_ban(
-    db::transaction& tx, const http::request& request, const visitor& who, site::body_reader&)
+    db::transaction& tx, const http::request& request, const visitor& viewer, site::body_reader&)
 {
-    lift_ban(tx, who.as_actor(request), stream_for_moderation(tx, request, who),
+    lift_ban(tx, viewer.as_actor(request), stream_for_moderation(tx, request, viewer),
         site::path_uuid(request, "ban_id"));
     return {204, ""};
 }
 
 async::task<http::response> get_viewer_chat_snapshot(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const auto chat = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return load_chat_snapshot(tx, require_participant(tx, request, who)); });
+    const auto chat = co_await ctx.db.snapshot([&](db::transaction& tx) {
+        return load_chat_snapshot(tx, require_participant(tx, request, viewer));
+    });
     co_return http::response::json(200, chat);
 }
 
 async::task<http::response> list_chat_messages_for_staff(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::query_reader query(request);
     const int limit = query.limit(100, 1000);
     const auto after = query.number("cursor").value_or(0);
     query.reject_unread_fields();
     const auto chat = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto stream = stream_for_staff_view(tx, who, site::path_uuid(request, "id"));
+        const auto stream = stream_for_staff_view(tx, viewer, site::path_uuid(request, "id"));
         auto out = site::list_response("messages", list_messages_after(tx, stream.show_id, after, limit + 1),
             limit, std::identity(), [](const nlohmann::json& m) { return m.at("number").dump(); });
-        const auto stored = load_chat_snapshot(tx, {stream.show_id, who.user_id, true});
+        const auto stored = load_chat_snapshot(tx, {stream.show_id, viewer.user_id, true});
         out.update({{"rules", stored.at("rules")}, {"reactions", stored.at("reactions")},
             {"pinned", stored.at("pinned")}, {"bans", site::json_of(list_chat_bans(tx, stream.course_id))}});
         return out;

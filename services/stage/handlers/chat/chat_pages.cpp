@@ -34,51 +34,52 @@ std::string format_sender_name(const context& ctx, const nlohmann::json& row, st
 {
     if (row.at("name").is_string())
         return row.at("name").get<std::string>();
-    return ctx.pages.text(language, texts::say("Viewer {speaker}"), {{"speaker", row.at("speaker").dump()}});
+    return ctx.pages.text(language, texts::msg("Viewer {speaker}"), {{"speaker", row.at("speaker").dump()}});
 }
 
 nlohmann::json chat_bans_view(
-    db::transaction& tx, const context& ctx, const stream& stream, const visitor& who)
+    db::transaction& tx, const context& ctx, const stream& stream, const visitor& viewer)
 {
     auto bans = site::json_of(list_chat_bans(tx, stream.course_id));
     for (auto& ban : bans)
-        ban["writer"] = format_sender_name(ctx, ban, who.language);
+        ban["writer"] = format_sender_name(ctx, ban, viewer.language);
     return {{"any_bans", !bans.empty()}, {"bans", bans}};
 }
 
 async::task<http::response> render_chat_page(
-    const context& ctx, http::request& request, const visitor& who, std::string error)
+    const context& ctx, http::request& request, const visitor& viewer, std::string error)
 {
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto stream = require_stream(tx, require_participant(tx, request, who).show_id);
+        const auto stream = require_stream(tx, require_participant(tx, request, viewer).show_id);
         nlohmann::json out{{"title", stream.title}, {"path", stream.viewer_page_path()}};
         std::vector<std::string> unused;
-        add_chat_data(tx, ctx, stream, who, out, unused);
+        add_chat_data(tx, ctx, stream, viewer, out, unused);
         out["chat"].update({{"is_alone", true}, {"error", error}});
         return out;
     });
     co_return to_response(
-        ctx.pages.render_content("live_chat", data, reader_of(who)), error.empty() ? 200 : 422);
+        ctx.pages.render_content("live_chat", data, reader_of(viewer)), error.empty() ? 200 : 422);
 }
 
 // Staff read the same batches as viewers, so a name's link has only the message's number.
-async::task<http::response> redirect_to_sender(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> redirect_to_sender(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto number = site::query_reader(request).required_id("sender");
     const auto user_id = co_await ctx.db.snapshot([&](db::transaction& tx) {
         const auto stream = require_stream(tx, site::path_uuid(request, "id"));
-        if (!site::rights_of(who, site::right::students).can_view(stream.course_id))
+        if (!site::rights_of(viewer, site::right::students).can_view(stream.course_id))
             throw site::not_found("Event not found.");
         return message_sender(tx, stream, number);
     });
     co_return http::response::redirect("/admin/students/" + base::to_string(user_id));
 }
 
-async::task<http::response> chat_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> chat_page(const context& ctx, http::request& request, const visitor& viewer)
 {
     if (request.query.get("sender"))
-        return redirect_to_sender(ctx, request, who);
-    return render_chat_page(ctx, request, who, "");
+        return redirect_to_sender(ctx, request, viewer);
+    return render_chat_page(ctx, request, viewer, "");
 }
 
 using chat_action = nlohmann::json (*)(
@@ -86,48 +87,48 @@ using chat_action = nlohmann::json (*)(
 
 // One transaction. A page that got no response sends the form again, which changes nothing more.
 async::task<http::response> handle_chat_form(
-    chat_action action, const context& ctx, http::request& request, const visitor& who)
+    chat_action action, const context& ctx, http::request& request, const visitor& viewer)
 {
     auto form = site::submitted_form(request);
     const bool is_script = form.text_if_sent("script").has_value();
-    nlohmann::json done;
+    nlohmann::json result;
     const auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            done = action(tx, ctx, request, who, form);
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            result = action(tx, ctx, request, viewer, form);
             form.reject_unread_fields();
         }));
     if (is_script)
-        co_return http::response::json(200, error.empty() ? done : nlohmann::json{{"error", error}});
+        co_return http::response::json(200, error.empty() ? result : nlohmann::json{{"error", error}});
     if (!error.empty())
-        co_return co_await render_chat_page(ctx, request, who, error);
+        co_return co_await render_chat_page(ctx, request, viewer, error);
     co_return http::response::redirect("/live/" + base::to_string(site::path_uuid(request, "id")) + "/chat");
 }
 
-nlohmann::json submit_message_form(
-    db::transaction& tx, const context&, const http::request& request, const visitor& who, site::form& form)
+nlohmann::json submit_message_form(db::transaction& tx, const context&, const http::request& request,
+    const visitor& viewer, site::form& form)
 {
-    const auto by = require_participant(tx, request, who);
+    const auto by = require_participant(tx, request, viewer);
     return {{"message", add_chat_message(tx, by, form.text("text"),
                             site::validate_uuid(form.text("idempotency_key"), "idempotency_key"))}};
 }
 
-nlohmann::json submit_reaction_form(
-    db::transaction& tx, const context&, const http::request& request, const visitor& who, site::form& form)
+nlohmann::json submit_reaction_form(db::transaction& tx, const context&, const http::request& request,
+    const visitor& viewer, site::form& form)
 {
     std::vector<std::int64_t> counts;
     for (const auto* kind : reaction_kinds)
         counts.push_back(site::validate_number(form.text_or(kind, "0"), kind, 0, max_reactions));
-    add_reactions(tx, require_participant(tx, request, who), counts,
+    add_reactions(tx, require_participant(tx, request, viewer), counts,
         site::validate_uuid(form.text("idempotency_key"), "idempotency_key"));
     return nlohmann::json::object();
 }
 
 // The pressed button names the action. The script gets the course's bans as HTML.
 nlohmann::json submit_moderation_form(db::transaction& tx, const context& ctx, const http::request& request,
-    const visitor& who, site::form& form)
+    const visitor& viewer, site::form& form)
 {
-    const auto stream = stream_for_moderation(tx, request, who);
-    const auto by = who.as_actor(request);
+    const auto stream = stream_for_moderation(tx, request, viewer);
+    const auto by = viewer.as_actor(request);
     if (form.text_if_sent("hide"))
         hide_message(tx, by, stream, form.id("hide"));
     else if (form.text_if_sent("pin"))
@@ -143,8 +144,8 @@ nlohmann::json submit_moderation_form(db::transaction& tx, const context& ctx, c
             site::validate_number(
                 form.text("slow_mode_seconds"), "slow_mode_seconds", 0, max_slow_mode_seconds),
             form.text_if_sent("is_questions_only").has_value());
-    return {{"bans",
-        ctx.pages.render_partial("live_chat_bans", chat_bans_view(tx, ctx, stream, who), reader_of(who))}};
+    return {{"bans", ctx.pages.render_partial(
+                         "live_chat_bans", chat_bans_view(tx, ctx, stream, viewer), reader_of(viewer))}};
 }
 
 // The rows after message `*after`, which is advanced.
@@ -164,52 +165,52 @@ async::task<site::csv_chunk> next_chat_export_chunk(
     co_return out;
 }
 
-async::task<http::response> download_chat(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> download_chat(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto stream = co_await ctx.db.transact([&](db::transaction& tx) {
-        auto out = stream_for_staff_view(tx, who, site::path_uuid(request, "id"));
-        site::require_can_view(site::rights_of(who, site::right::students), out.course_id, "id");
-        site::write_audit(tx, "stage", who.as_actor(request), "stream.chat_download", out.audit_target(),
+        auto out = stream_for_staff_view(tx, viewer, site::path_uuid(request, "id"));
+        site::require_can_view(site::rights_of(viewer, site::right::students), out.course_id, "id");
+        site::write_audit(tx, "stage", viewer.as_actor(request), "stream.chat_download", out.audit_target(),
             nullptr, nlohmann::json::object());
         return out;
     });
     std::vector<std::string> headings;
-    for (const auto heading : {texts::say("Message number"), texts::say("Time"), texts::say("Name"),
-             texts::say("Course team"), texts::say("Chat message"), texts::say("Tips"), texts::say("Hidden")})
-        headings.push_back(ctx.pages.text(who.language, heading));
+    for (const auto heading : {texts::msg("Message number"), texts::msg("Time"), texts::msg("Name"),
+             texts::msg("Course team"), texts::msg("Chat message"), texts::msg("Tips"), texts::msg("Hidden")})
+        headings.push_back(ctx.pages.text(viewer.language, heading));
     co_return site::csv_stream("chat-" + std::to_string(stream.number) + ".csv",
-        site::csv_writer(who.language).format_row(headings),
-        std::bind_front(next_chat_export_chunk, std::cref(ctx), stream.show_id, who.language,
+        site::csv_writer(viewer.language).format_row(headings),
+        std::bind_front(next_chat_export_chunk, std::cref(ctx), stream.show_id, viewer.language,
             std::make_shared<std::int64_t>(0)));
 }
 
 } // namespace
 
-void add_chat_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
+void add_chat_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& viewer,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
-    const auto reader = find_participant(tx, stream, who);
-    if (!reader)
+    const auto participant = find_participant(tx, stream, viewer);
+    if (!participant)
         return;
-    auto chat = load_chat_snapshot(tx, *reader);
+    auto chat = load_chat_snapshot(tx, *participant);
     for (auto& message : chat["messages"])
-        message.update({{"writer", format_sender_name(ctx, message, who.language)},
-            {"sum", format_tip(message, who.language)},
+        message.update({{"writer", format_sender_name(ctx, message, viewer.language)},
+            {"sum", format_tip(message, viewer.language)},
             {"has_contact", message.at("is_staff") == false &&
                                 (message.at("tip").is_null() || message.at("name").is_string())}});
-    const auto rights = site::rights_of(who, site::right::students);
+    const auto rights = site::rights_of(viewer, site::right::students);
     const int slow = chat["rules"].value("slow_mode_seconds", 0);
     chat.update({{"show", base::to_string(stream.show_id)},
-        {"idempotency_key", base::to_string(base::new_uuid())}, {"is_host", reader->is_staff},
+        {"idempotency_key", base::to_string(base::new_uuid())}, {"is_host", participant->is_staff},
         {"is_slow", slow > 0}, {"moderates", rights.can_edit(stream.course_id)},
         {"blank", {{"writer", ""}, {"text", ""}, {"sum", ""}, {"number", 0}, {"is_staff", false},
                       {"speaker", "#"}}},
         {"error", ""},
-        {"links_senders", rights.can_view(stream.course_id) && who.auth.signed_in_by != "mini_app"},
+        {"links_senders", rights.can_view(stream.course_id) && viewer.auth.signed_in_by != "mini_app"},
         {"downloads", rights.can_view(stream.course_id) &&
-                          site::rights_of(who, site::right::exports).can_view(stream.course_id)}});
+                          site::rights_of(viewer, site::right::exports).can_view(stream.course_id)}});
     if (rights.can_edit(stream.course_id)) {
-        chat.update(chat_bans_view(tx, ctx, stream, who));
+        chat.update(chat_bans_view(tx, ctx, stream, viewer));
         for (const int pause : std::set{0, 10, 30, 60, 300, slow})
             chat["pauses"].push_back(
                 {{"seconds", pause}, {"is_off", pause == 0}, {"is_chosen", pause == slow}});

@@ -22,9 +22,9 @@ constexpr int max_batch_polls = 28;                           // a batch is clos
 async::task<http::response> long_poll_chat_batch(const context& ctx, http::request& request)
 {
     const auto show_id = site::path_uuid(request, "id");
-    const auto wanted = site::validate_number(
+    const auto batch_number = site::validate_number(
         request.path_parameters.at("n"), "n", 0, std::numeric_limits<std::int64_t>::max());
-    auto poll_once = [&](db::transaction& tx) { return poll_chat_batch(tx, show_id, wanted); };
+    auto poll_once = [&](db::transaction& tx) { return poll_chat_batch(tx, show_id, batch_number); };
     for (int polls = 0; polls < max_batch_polls; ++polls) {
         auto found = co_await ctx.db.autocommit(poll_once);
         if (found.is_ahead)
@@ -44,17 +44,17 @@ async::task<http::response> handle_batch_request(const context& ctx, http::reque
 
 } // namespace
 
-chat_participant require_participant(db::transaction& tx, const http::request& request, const visitor& who)
+chat_participant require_participant(db::transaction& tx, const http::request& request, const visitor& viewer)
 {
-    const auto found = find_participant(tx, require_stream(tx, site::path_uuid(request, "id")), who);
+    const auto found = find_participant(tx, require_stream(tx, site::path_uuid(request, "id")), viewer);
     if (!found)
         throw site::not_found("Event not found.");
     return *found;
 }
 
-stream stream_for_moderation(db::transaction& tx, const http::request& request, const visitor& who)
+stream stream_for_moderation(db::transaction& tx, const http::request& request, const visitor& viewer)
 {
-    return stream_for_staff_action(tx, who, site::path_uuid(request, "id"));
+    return stream_for_staff_action(tx, viewer, site::path_uuid(request, "id"));
 }
 
 void wire_chat(wiring& wiring)

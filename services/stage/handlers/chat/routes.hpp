@@ -14,16 +14,17 @@ namespace coursegate::stage {
 
 void wire_chat(wiring& wiring);
 
-// Sets data["chat"] for live_chat.part.html, if `who` may watch the show.
-void add_chat_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
+// Sets data["chat"] for live_chat.part.html, if `viewer` may watch the show.
+void add_chat_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& viewer,
     nlohmann::json& data, std::vector<std::string>& scripts);
 
 // Internal to this folder.
 std::vector<site::inner_route> chat_page_routes(const context& ctx);
 std::vector<site::inner_route> chat_api_routes(const context& ctx);
-// Throws `request_error` (not_found) if `who` may not watch the show {id} of the request's path.
-chat_participant require_participant(db::transaction& tx, const http::request& request, const visitor& who);
+// Throws `request_error` (not_found) if `viewer` may not watch the show {id} of the request's path.
+chat_participant require_participant(
+    db::transaction& tx, const http::request& request, const visitor& viewer);
 // The stream {id} of the request's path. Throws as lock_stream_for_staff(), and takes no lock.
-stream stream_for_moderation(db::transaction& tx, const http::request& request, const visitor& who);
+stream stream_for_moderation(db::transaction& tx, const http::request& request, const visitor& viewer);
 
 } // namespace coursegate::stage

@@ -136,7 +136,7 @@ std::shared_ptr<async::semaphore> rtmp_guard::key_checks_of(
 async::task<void> rtmp_guard::require_valid_key(const offered_key& key, const std::string& network)
 {
     const auto own_checks = key_checks_of(network, co_await async::this_executor());
-    const auto own_turn = co_await own_checks->acquire();
+    const auto network_turn = co_await own_checks->acquire();
     const auto turn = co_await key_checks_.acquire();
     co_await async::sleep_for(3ms);
     http::client_request request;

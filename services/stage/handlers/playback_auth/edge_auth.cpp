@@ -56,11 +56,11 @@ http::response edge_auth_response(const pending_auth& pending)
     metrics::get_counter("coursegate_playback_authorizations_total",
         "Playback token authorization requests from edge servers.", {{"status", std::to_string(out.status)}})
         .increment();
-    const std::string kept = pending.query.purpose == "chat" ? "max-age=7" : "max-age=3";
+    const std::string cache_control = pending.query.purpose == "chat" ? "max-age=7" : "max-age=3";
     if (pending.decision.status != edge_auth_status::unavailable)
-        out.headers.set(
-            "Cache-Control", (pending.decision.status == edge_auth_status::allowed ? kept : "max-age=1") +
-                                 ", stale-if-error=45");
+        out.headers.set("Cache-Control",
+            (pending.decision.status == edge_auth_status::allowed ? cache_control : "max-age=1") +
+                ", stale-if-error=45");
     return out;
 }
 
@@ -76,17 +76,17 @@ public:
 
     async::task<http::response> handle_request(http::request& request)
     {
-        auto asked = parse_edge_auth_request(request.headers);
-        if (!asked)
+        auto query = parse_edge_auth_request(request.headers);
+        if (!query)
             co_return http::response::error(400, "invalid_value", "X-Show or X-Address is invalid.");
         const std::shared_ptr<pending_auth> pending{
-            new pending_auth{std::move(*asked), async::signal(daemon_.executor())}};
+            new pending_auth{std::move(*query), async::signal(daemon_.executor())}};
         // A player has a two-second buffer and waits for this response. So an edge with a cached result waits only
         // briefly for PostgreSQL, and the request continues in the background.
         const bool has_older = request.headers.get("X-Cached") == "EXPIRED";
         const auto timeout = !has_older ? 8000ms : is_late_ ? 0ms : 500ms;
-        auto ask = [this, pending] { return add_to_batch(pending); };
-        if (pending_ < max_pending_auth_requests && daemon_.background().spawn("gate", ask)) {
+        auto enqueue = [this, pending] { return add_to_batch(pending); };
+        if (pending_ < max_pending_auth_requests && daemon_.background().spawn("gate", enqueue)) {
             const bool is_in_time = co_await pending->completed.wait_for(timeout);
             is_late_ = is_late_ || (!is_in_time && timeout > 0ms);
         }
@@ -148,9 +148,9 @@ private:
 
 void wire_edge_auth(wiring& wiring)
 {
-    const auto gatherer = std::make_shared<edge_auth_batcher>(wiring.daemon, wiring.ctx);
+    const auto batcher = std::make_shared<edge_auth_batcher>(wiring.daemon, wiring.ctx);
     wiring.media_routes.push_back({"GET", "/may-watch",
-        [gatherer](http::request& request) { return gatherer->handle_request(request); }});
+        [batcher](http::request& request) { return batcher->handle_request(request); }});
 }
 
 } // namespace coursegate::stage

@@ -36,7 +36,7 @@ std::string new_viewer_token(const context& ctx, const base::uuid& show_id);
 
 // For the page without JavaScript. Sets data["gate"]: `playlist`, the path for <video>; or, while another device
 // watches, `question` for the partial live_takeover. Changes nothing.
-void add_playback_auth_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
-    nlohmann::json& data, std::vector<std::string>& scripts);
+void add_playback_auth_data(db::transaction& tx, const context& ctx, const stream& stream,
+    const visitor& viewer, nlohmann::json& data, std::vector<std::string>& scripts);
 
 } // namespace coursegate::stage

@@ -22,45 +22,45 @@
 namespace coursegate::stage {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string token_denial_message(const site::page_translator& tr, const token_decision& decision)
 {
     const auto device = decision.other_device.value_or("");
     switch (decision.verdict) {
     case token_verdict::elsewhere:
-        return device == "phone"      ? tr.text(say("You are watching on a phone. Continue here?"))
-               : device == "tablet"   ? tr.text(say("You are watching on a tablet. Continue here?"))
-               : device == "computer" ? tr.text(say("You are watching on a computer. Continue here?"))
-                                      : tr.text(say("You are watching on another device. Continue here?"));
+        return device == "phone"      ? tr.text(msg("You are watching on a phone. Continue here?"))
+               : device == "tablet"   ? tr.text(msg("You are watching on a tablet. Continue here?"))
+               : device == "computer" ? tr.text(msg("You are watching on a computer. Continue here?"))
+                                      : tr.text(msg("You are watching on another device. Continue here?"));
     case token_verdict::moved:
-        return device == "phone" ? tr.text(say("You continued watching on a phone."))
+        return device == "phone" ? tr.text(msg("You continued watching on a phone."))
                : device == "tablet"
-                   ? tr.text(say("You continued watching on a tablet."))
-                   : tr.text(say("You continued watching in another window or on another device."));
+                   ? tr.text(msg("You continued watching on a tablet."))
+                   : tr.text(msg("You continued watching in another window or on another device."));
     case token_verdict::returned:
         return tr.text(
-            say("Your ticket was returned or transferred, or your access to this stream has expired."));
+            msg("Your ticket was returned or transferred, or your access to this stream has expired."));
     case token_verdict::ended:
-        return tr.text(say("The live stream has ended."));
+        return tr.text(msg("The live stream has ended."));
     case token_verdict::cancelled:
-        return tr.text(say("This event has been cancelled."));
+        return tr.text(msg("This event has been cancelled."));
     case token_verdict::too_often:
-        return tr.text(say("Too many playback attempts. Try again in ten minutes."));
+        return tr.text(msg("Too many playback attempts. Try again in ten minutes."));
     case token_verdict::watch:
     case token_verdict::no_ticket:
         break;
     }
-    return tr.text(say("You need a ticket to watch."));
+    return tr.text(msg("You need a ticket to watch."));
 }
 
-nlohmann::json token_denial_json(const context& ctx, const visitor& who, const token_decision& decision)
+nlohmann::json token_denial_json(const context& ctx, const visitor& viewer, const token_decision& decision)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     nlohmann::json out{
         {"verdict", site::json_of(decision.verdict)}, {"sentence", token_denial_message(tr, decision)}};
     if (decision.verdict == token_verdict::elsewhere || decision.verdict == token_verdict::moved)
-        out["button"] = tr.text(say("Watch here"));
+        out["button"] = tr.text(msg("Watch here"));
     return out;
 }
 
@@ -71,17 +71,17 @@ struct token_response
 };
 
 async::task<token_response> request_viewer_token(
-    const context& ctx, base::uuid id, const visitor& who, const token_request& params)
+    const context& ctx, base::uuid id, const visitor& viewer, const token_request& params)
 {
     const auto token = new_viewer_token(ctx, id);
     co_return co_await ctx.db.transact([&](db::transaction& tx) -> token_response {
         const auto stream = find_stream(tx, id);
         // A wrong id gets the same response as a show that is hidden from the user.
         const auto decision =
-            stream ? issue_playback_token(tx, *stream, who, params, token, ctx.settings.devices_per_ticket)
+            stream ? issue_playback_token(tx, *stream, viewer, params, token, ctx.settings.devices_per_ticket)
                    : token_decision{token_verdict::no_ticket};
         if (decision.verdict != token_verdict::watch)
-            return {token_denial_json(ctx, who, decision)};
+            return {token_denial_json(ctx, viewer, decision)};
         const auto address = ctx.settings.media_url + "/media/" + token + "/" + base::to_string(id) + "/";
         return {{{"verdict", site::json_of(decision.verdict)}, {"token", token}, {"base", address}},
             stream->is_over()};
@@ -94,46 +94,49 @@ http::response with_no_store(http::response out)
     return out;
 }
 
-async::task<http::response> handle_page_token(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_page_token(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     auto f = site::submitted_form(request);
     const token_request params{f.text_or("token", ""), f.text_or("take_over", "") == "1"};
     f.reject_unread_fields();
-    const auto got = co_await request_viewer_token(ctx, site::path_uuid(request, "id"), who, params);
-    co_return with_no_store(http::response::json(200, got.body));
+    const auto result = co_await request_viewer_token(ctx, site::path_uuid(request, "id"), viewer, params);
+    co_return with_no_store(http::response::json(200, result.body));
 }
 
-async::task<http::response> handle_api_token(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_api_token(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::body_reader body(request);
     const token_request params{
         body.optional_text("token").value_or(""), body.optional_flag("take_over").value_or(false)};
     body.reject_unread_fields();
-    const auto got = co_await request_viewer_token(ctx, site::path_uuid(request, "show_id"), who, params);
-    co_return with_no_store(http::response::json(200, got.body));
+    const auto result =
+        co_await request_viewer_token(ctx, site::path_uuid(request, "show_id"), viewer, params);
+    co_return with_no_store(http::response::json(200, result.body));
 }
 
 // The page stays free of tokens, and only a browser that plays this playlist begins a viewing session.
 async::task<http::response> serve_noscript_playlist(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const token_request params;
-    const auto got = co_await request_viewer_token(ctx, site::path_uuid(request, "id"), who, params);
-    if (!got.body.contains("base"))
-        co_return with_no_store(http::response::text(403, got.body["sentence"].get<std::string>()));
+    const auto result = co_await request_viewer_token(ctx, site::path_uuid(request, "id"), viewer, params);
+    if (!result.body.contains("base"))
+        co_return with_no_store(http::response::text(403, result.body["sentence"].get<std::string>()));
     const auto address =
-        got.body["base"].get<std::string>() + (got.is_over ? "recording/index.m3u8" : "index.m3u8");
+        result.body["base"].get<std::string>() + (result.is_over ? "recording/index.m3u8" : "index.m3u8");
     co_return with_no_store(http::response::text(200,
         "#EXTM3U\n#EXT-X-STREAM-INF:BANDWIDTH=2500000\n" + address + "\n", "application/vnd.apple.mpegurl"));
 }
 
 // The token is discarded. Its session holds the device slot until the same browser's playlist request replaces it.
 async::task<http::response> handle_device_takeover(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     site::submitted_form(request).reject_unread_fields();
     const token_request params{.takes_over = true};
-    co_await request_viewer_token(ctx, site::path_uuid(request, "id"), who, params);
+    co_await request_viewer_token(ctx, site::path_uuid(request, "id"), viewer, params);
     co_return http::response::redirect("/live/" + base::to_string(site::path_uuid(request, "id")));
 }
 
@@ -151,11 +154,11 @@ std::string new_viewer_token(const context& ctx, const base::uuid& show_id)
     return random + base::to_base64url(std::string(sum.begin(), sum.end()));
 }
 
-void add_playback_auth_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
-    nlohmann::json& data, std::vector<std::string>&)
+void add_playback_auth_data(db::transaction& tx, const context& ctx, const stream& stream,
+    const visitor& viewer, nlohmann::json& data, std::vector<std::string>&)
 {
-    if (const auto other = find_other_device(tx, stream.show_id, who, ctx.settings.devices_per_ticket)) {
-        data["gate"]["question"] = token_denial_json(ctx, who, *other);
+    if (const auto other = find_other_device(tx, stream.show_id, viewer, ctx.settings.devices_per_ticket)) {
+        data["gate"]["question"] = token_denial_json(ctx, viewer, *other);
         data["gate"]["question"]["action"] = stream.viewer_page_path() + "/take-over";
     }
     else
@@ -170,8 +173,8 @@ void wire_playback_auth(wiring& wiring)
         {"POST", "/live/{id}/take-over", by(handle_device_takeover)},
         {"POST", "/v1/me/streams/{show_id}/token", by(handle_api_token)}});
     wire_edge_auth(wiring);
-    wiring.daemon.run_periodically(
-        std::chrono::hours(1), "old-viewings", [&db = wiring.ctx.db] { return db.transact(purge_viewings); });
+    wiring.daemon.run_periodically(std::chrono::hours(1), "purge-viewings",
+        [&db = wiring.ctx.db] { return db.transact(purge_viewings); });
 }
 
 } // namespace coursegate::stage

@@ -19,7 +19,7 @@ void wire_player(wiring& wiring);
 
 // Sets data["player"] for live_player.part.html and adds its script. The partial goes inside an element with
 // data-live="<show_id>", on a route that `uses` video. Only for someone who may watch.
-void add_player_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
+void add_player_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& viewer,
     nlohmann::json& data, std::vector<std::string>& scripts);
 
 } // namespace coursegate::stage

@@ -25,14 +25,15 @@ constexpr std::uintmax_t max_segment_bytes = 512 << 20; // of one show: half a m
 constexpr double typical_bytes_per_hour = 1.1e9;        // 2.5 Mbit/s
 
 // Concatenation needs twice the segments' size beside them, so a third of the free space counts at most.
-int recording_hours_left(double free, double reserve, const std::vector<recorded_segment>& segments)
+int recording_hours_left(double free_bytes, double reserve, const std::vector<recorded_segment>& segments)
 {
-    double an_hour = 0;
+    double bytes_per_hour = 0;
     for (const auto& p : segments)
         if (const auto seconds = p.written.ends - p.written.begins; p.is_being_written && seconds >= 10)
-            an_hour += static_cast<double>(p.bytes) / seconds * 3600;
-    return static_cast<int>(
-        std::clamp(std::min(free - reserve, free / 3) / std::max(an_hour, typical_bytes_per_hour), 0.0, 1e6));
+            bytes_per_hour += static_cast<double>(p.bytes) / seconds * 3600;
+    return static_cast<int>(std::clamp(
+        std::min(free_bytes - reserve, free_bytes / 3) / std::max(bytes_per_hour, typical_bytes_per_hour),
+        0.0, 1e6));
 }
 
 class recorder
@@ -73,28 +74,29 @@ async::task<void> recorder::poll_media_folder()
         co_return;
     auto segments = list_recorded_segments(dir_);
     const auto disk = std::filesystem::space(dir_);
-    const auto free = static_cast<double>(disk.available);
-    const auto one_percent = (static_cast<double>(disk.capacity - disk.free) + free) / 100; // as df counts
+    const auto free_bytes = static_cast<double>(disk.available);
+    const auto one_percent =
+        (static_cast<double>(disk.capacity - disk.free) + free_bytes) / 100; // as df counts
     const auto reserve = one_percent * ctx_.settings.recording_min_free_percent;
-    const int hours = recording_hours_left(free, reserve, segments);
+    const int hours = recording_hours_left(free_bytes, reserve, segments);
     static auto& hours_gauge = metrics::get_gauge(
         "coursegate_recording_hours_left", "Hours of recording that fit in the free space of MEDIA_DIR");
     hours_gauge.set(hours);
-    const auto news = co_await ctx_.db.autocommit([&](db::transaction& tx) {
-        return poll_recorder_status(tx, hours, free < reserve, free >= reserve * 1.1);
+    const auto status = co_await ctx_.db.autocommit([&](db::transaction& tx) {
+        return poll_recorder_status(tx, hours, free_bytes < reserve, free_bytes >= reserve * 1.1);
     });
-    if (news.has_files_work)
+    if (status.has_files_work)
         start_job("joining", &recorder::assemble_recording);
-    if (news.has_notifications)
+    if (status.has_notifications)
         start_job("recording notifications", &recorder::send_notifications);
-    if (news.has_upload)
+    if (status.has_upload)
         start_job("upload", &recorder::upload_to_boomstream);
     // The origin cuts by the encoder's clock, so a stopped clock makes one segment that would fill the disk.
-    const auto overgrown = shows_with_large_segments(dir_, max_segment_bytes);
-    for (const auto& show_id : overgrown)
+    const auto oversized_shows = shows_with_large_segments(dir_, max_segment_bytes);
+    for (const auto& show_id : oversized_shows)
         co_await origin_.disconnect_publisher(base::to_string(show_id), std::nullopt);
     if (!segments.empty())
-        co_await sweep_segments(std::move(segments), news.is_paused);
+        co_await sweep_segments(std::move(segments), status.is_paused);
 }
 
 // Each job runs once at a time, and is cancelled when the daemon stops.
@@ -106,7 +108,7 @@ void recorder::start_job(const char* name, job work)
 
 async::task<void> recorder::run_job(const char* name, job work)
 {
-    const std::shared_ptr<void> at_the_end(nullptr, [this, name](void*) { running_.erase(name); });
+    const std::shared_ptr<void> cleanup(nullptr, [this, name](void*) { running_.erase(name); });
     co_await (this->*work)();
 }
 
@@ -119,13 +121,13 @@ async::task<void> recorder::sweep_segments(std::vector<recorded_segment> segment
     std::map<base::uuid, const recorded_segment*> newest;
     for (const auto& segment : segments)
         newest[segment.show_id] = &segment;
-    std::map<base::uuid, std::vector<aired_span>> wanted;
+    std::map<base::uuid, std::vector<aired_span>> aired_spans;
     for (const auto& [show_id, segment] : newest) {
-        wanted[show_id] = co_await ctx_.db.read_once(
+        aired_spans[show_id] = co_await ctx_.db.read_once(
             [id = show_id](db::transaction& tx) { return recording_time_spans(tx, id); });
     }
     for (const auto& segment : segments) {
-        const auto& spans = wanted.at(segment.show_id);
+        const auto& spans = aired_spans.at(segment.show_id);
         const bool is_needed = !spans_to_keep(segment, spans).empty();
         const bool has_preview =
             std::ranges::any_of(spans, [&](const auto& s) { return crosses_go_live(segment, s); });
@@ -142,8 +144,8 @@ async::task<void> recorder::sweep_segments(std::vector<recorded_segment> segment
 
 async::task<void> recorder::delete_stale_files()
 {
-    const auto untidy = co_await ctx_.db.read_once(recordings_to_clean_up);
-    for (const auto& recording : untidy) {
+    const auto to_clean_up = co_await ctx_.db.read_once(recordings_to_clean_up);
+    for (const auto& recording : to_clean_up) {
         const auto remove = [folder = recording_folder(dir_, recording.show_id),
                                 version = recording.version] {
             delete_other_versions(folder, version);
@@ -160,22 +162,22 @@ async::task<void> recorder::delete_stale_files()
 async::task<void> recorder::assemble_recording()
 {
     co_await delete_stale_files();
-    const auto taken = co_await ctx_.db.transact(claim_concat_job);
-    if (!taken)
+    const auto claimed = co_await ctx_.db.transact(claim_concat_job);
+    if (!claimed)
         co_return;
-    const auto folder = recording_folder(dir_, taken->show_id);
-    const auto stem = (folder / base::to_string(taken->next_version)).string();
-    concat_result made;
+    const auto folder = recording_folder(dir_, claimed->show_id);
+    const auto stem = (folder / base::to_string(claimed->next_version)).string();
+    concat_result result;
     std::int64_t bytes = 0;
     try {
         std::vector<concat_input> inputs;
-        if (taken->version) {
-            const auto earlier = folder / (base::to_string(*taken->version) + ".mp4");
+        if (claimed->version) {
+            const auto earlier = folder / (base::to_string(*claimed->version) + ".mp4");
             inputs.push_back({earlier, {0, 1e6}, std::filesystem::file_size(earlier)});
         }
         for (const auto& segment : list_recorded_segments(dir_))
-            if (segment.show_id == taken->show_id)
-                for (const auto& part : spans_to_keep(segment, taken->times)) {
+            if (segment.show_id == claimed->show_id)
+                for (const auto& part : spans_to_keep(segment, claimed->times)) {
                     const auto scan = [file = segment.file, part] {
                         std::ifstream flv(file, std::ios::binary);
                         return summarize_flv(flv, part);
@@ -184,28 +186,28 @@ async::task<void> recorder::assemble_recording()
                     inputs.push_back({segment.file, part, segment.bytes, summary});
                 }
         std::filesystem::create_directories(folder);
-        made = co_await concat_segments(std::move(inputs), stem, taken->attempt_count > 3);
+        result = co_await concat_segments(std::move(inputs), stem, claimed->attempt_count > 3);
         const auto flush = [stem] {
             publish_recording(stem);
             return static_cast<std::int64_t>(std::filesystem::file_size(stem + ".mp4"));
         };
-        if (made.problem.empty())
+        if (result.problem.empty())
             bytes = co_await files_->run(flush);
     }
     catch (const std::system_error& e) {
-        made.problem = e.code() == std::errc::no_space_on_device ? "storage_full" : "broken";
-        made.detail = e.what();
+        result.problem = e.code() == std::errc::no_space_on_device ? "storage_full" : "broken";
+        result.detail = e.what();
     }
-    if (!made.detail.empty())
+    if (!result.detail.empty())
         log::warning("could not concatenate recording segments",
-            {{"show_id", base::to_string(taken->show_id)}, {"problem", made.problem},
-                {"message", made.detail}});
+            {{"show_id", base::to_string(claimed->show_id)}, {"problem", result.problem},
+                {"message", result.detail}});
     co_await ctx_.db.transact([&](db::transaction& tx) {
-        if (made.problem.empty())
-            mark_recording_ready(
-                tx, *taken, made.seconds, bytes, made.skipped_segment_count, made.reencoded_segment_count);
+        if (result.problem.empty())
+            mark_recording_ready(tx, *claimed, result.seconds, bytes, result.skipped_segment_count,
+                result.reencoded_segment_count);
         else
-            mark_recording_failed(tx, *taken, made.problem, made.skipped_segment_count);
+            mark_recording_failed(tx, *claimed, result.problem, result.skipped_segment_count);
     });
     co_await delete_stale_files();
 }
@@ -224,21 +226,21 @@ async::task<void> recorder::send_notifications()
 async::task<void> recorder::upload_to_boomstream()
 {
     while (true) {
-        const auto taken = co_await ctx_.db.transact(claim_upload_job);
-        if (!taken)
+        const auto claimed = co_await ctx_.db.transact(claim_upload_job);
+        if (!claimed)
             co_return;
-        if (!taken->version)
+        if (!claimed->version)
             continue;
         const auto file =
-            recording_folder(dir_, taken->show_id) / (base::to_string(*taken->version) + ".mp4");
+            recording_folder(dir_, claimed->show_id) / (base::to_string(*claimed->version) + ".mp4");
         std::vector<std::string> line{"curl", "--disable", "--silent", "--fail", "--globoff", "--proto",
             "=https,http", "--speed-limit", "1", "--speed-time", "600", "--output", "/dev/null", "--header",
             "Expect:", "--form", ctx_.settings.upload_field + "=@\"" + file.string() + "\";type=video/mp4",
-            "--url", taken->upload_url};
+            "--url", claimed->upload_url};
         const auto run = co_await run_process(std::move(line), {.time = std::chrono::hours(12)});
         if (!run.is_ok())
             log::warning("could not upload a recording to Boomstream",
-                {{"show_id", base::to_string(taken->show_id)}, {"curl_exit_code", run.status}});
+                {{"show_id", base::to_string(claimed->show_id)}, {"curl_exit_code", run.status}});
     }
 }
 
@@ -250,10 +252,10 @@ void start_recorder(wiring& wiring)
         return;
     const auto files = std::make_shared<async::thread_pool>(async::thread_pool_settings{"recording files"});
     wiring.workers.push_back(files);
-    const auto one = std::make_shared<recorder>(wiring.daemon, wiring.ctx, files);
+    const auto worker = std::make_shared<recorder>(wiring.daemon, wiring.ctx, files);
     wiring.daemon.run_periodically(
-        std::chrono::seconds(1), "recorder", [one] { return one->poll_media_folder(); });
-    wiring.daemon.run_periodically(std::chrono::hours(1), "purge recordings",
+        std::chrono::seconds(1), "recorder", [worker] { return worker->poll_media_folder(); });
+    wiring.daemon.run_periodically(std::chrono::hours(1), "purge-recordings",
         [&db = wiring.ctx.db]() -> async::task<void> { co_await db.transact(purge_recording_rows); });
 }
 

@@ -44,27 +44,27 @@ nlohmann::json order_totals_view(
 }
 
 async::task<http::response> render_sales_page(
-    const context& ctx, const visitor& who, base::uuid show_id, std::string error)
+    const context& ctx, const visitor& viewer, base::uuid show_id, std::string error)
 {
     std::vector<std::string> scripts;
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto stream = stream_for_staff_view(tx, who, show_id);
-        nlohmann::json out{
-            {"show_id", base::to_string(show_id)}, {"header", event_header_data(ctx, who, stream, "studio")}};
+        const auto stream = stream_for_staff_view(tx, viewer, show_id);
+        nlohmann::json out{{"show_id", base::to_string(show_id)},
+            {"header", event_header_data(ctx, viewer, stream, "studio")}};
         scripts = {};
-        add_sales_data(tx, ctx, stream, who, out, scripts);
+        add_sales_data(tx, ctx, stream, viewer, out, scripts);
         out["sales"]["error"] = error;
         return out;
     });
-    auto part = ctx.pages.render_content("live_sales", data, reader_of(who));
+    auto part = ctx.pages.render_content("live_sales", data, reader_of(viewer));
     part.is_wide = true;
     part.scripts = std::move(scripts);
     co_return to_response(part, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> sales_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> sales_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    co_return co_await render_sales_page(ctx, who, site::path_uuid(request, "id"), std::string());
+    co_return co_await render_sales_page(ctx, viewer, site::path_uuid(request, "id"), std::string());
 }
 
 // The item is listed first, because the sweep may not have seen a new show.
@@ -90,7 +90,8 @@ offer_discount parse_discount_fields(
 }
 
 // The form has `product_id` (empty: take the card down) or `tip`. Each sets a state, so the form is idempotent.
-async::task<http::response> handle_sales_form(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_sales_form(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request);
@@ -100,11 +101,11 @@ async::task<http::response> handle_sales_form(const context& ctx, http::request&
     const auto percent = form.text_or("percent", "");
     const auto minutes = form.text_or("minutes", "");
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     std::string studio_path;
     const auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto stream = lock_stream_for_staff(tx, who, show_id);
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto stream = lock_stream_for_staff(tx, viewer, show_id);
             studio_path = stream.studio_path();
             if (tip)
                 update_tip_setting(
@@ -112,11 +113,11 @@ async::task<http::response> handle_sales_form(const context& ctx, http::request&
             else if (product.empty())
                 hide_offer(tx, by, stream);
             else
-                show_offer(tx, who, by, stream, site::validate_uuid(product, "product_id"),
+                show_offer(tx, viewer, by, stream, site::validate_uuid(product, "product_id"),
                     parse_discount_fields(code_id, percent, minutes));
         }));
     if (!error.empty())
-        co_return co_await render_sales_page(ctx, who, show_id, error);
+        co_return co_await render_sales_page(ctx, viewer, show_id, error);
     co_return http::response::redirect(studio_path + "#sales");
 }
 
@@ -134,16 +135,17 @@ nlohmann::json sales_json(db::transaction& tx, const stream& stream)
     return out;
 }
 
-async::task<http::response> get_sales_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> get_sales_route(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return sales_json(tx, stream_for_staff_view(tx, who, show_id));
+        return sales_json(tx, stream_for_staff_view(tx, viewer, show_id));
     }));
 }
 
-async::task<http::response> update_sales_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> update_sales_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::body_reader body(request);
@@ -154,11 +156,11 @@ async::task<http::response> update_sales_route(const context& ctx, http::request
     body.reject_unread_fields();
     if ((discount.code_id || discount.percent || discount.minutes) && !(product && *product))
         throw site::invalid("product_id", "A discount needs a product.");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        const auto stream = lock_stream_for_staff(tx, who, show_id);
+        const auto stream = lock_stream_for_staff(tx, viewer, show_id);
         if (product && *product)
-            show_offer(tx, who, by, stream, site::validate_uuid(**product, "product_id"), discount);
+            show_offer(tx, viewer, by, stream, site::validate_uuid(**product, "product_id"), discount);
         else if (product)
             hide_offer(tx, by, stream);
         if (accepts_tips)
@@ -168,32 +170,32 @@ async::task<http::response> update_sales_route(const context& ctx, http::request
 }
 
 nlohmann::json offer_form_data(db::transaction& tx, const site::page_translator& tr, const stream& stream,
-    const visitor& who, const std::vector<offerable_product>& products)
+    const visitor& viewer, const std::vector<offerable_product>& products)
 {
-    using texts::say;
+    using texts::msg;
     nlohmann::json form{
-        {"products", site::json_of(products)}, {"may_discount", may_give_discounts(tx, who, stream)}};
+        {"products", site::json_of(products)}, {"may_discount", may_give_discounts(tx, viewer, stream)}};
     for (const int minutes : {15, 30, 60, 3 * 60, 24 * 60, 48 * 60, 72 * 60})
         form["durations"].push_back({{"minutes", minutes}, {"is_chosen", minutes == 30},
-            {"label", minutes < 60 ? tr.plural(say("{n} minute"), say("{n} minutes"), minutes)
-                                   : tr.plural(say("{n} hour"), say("{n} hours"), minutes / 60)}});
-    for (const auto& code : offerable_codes(tx, who, stream))
+            {"label", minutes < 60 ? tr.plural(msg("{n} minute"), msg("{n} minutes"), minutes)
+                                   : tr.plural(msg("{n} hour"), msg("{n} hours"), minutes / 60)}});
+    for (const auto& code : offerable_codes(tx, viewer, stream))
         form["codes"].push_back({{"code_id", base::to_string(code.code_id)}, {"code", code.code},
             {"label", code.amount_off
-                          ? tr.text(say("{amount} off"),
-                                {{"amount", base::format_money(*code.amount_off, who.language)}})
-                          : tr.text(say("{percent}% off"), {{"percent", std::to_string(code.percent)}})}});
+                          ? tr.text(msg("{amount} off"),
+                                {{"amount", base::format_money(*code.amount_off, viewer.language)}})
+                          : tr.text(msg("{percent}% off"), {{"percent", std::to_string(code.percent)}})}});
     form["has_codes"] = form.contains("codes");
     return form;
 }
 
 nlohmann::json shown_offer_data(db::transaction& tx, const context& ctx, const stream& stream,
-    const visitor& who, const offerable_product& shown)
+    const visitor& viewer, const offerable_product& shown_product)
 {
     const auto offer = load_current_offer(tx, stream.show_id);
     const auto code_state = offer_code_state(tx, stream.show_id);
-    auto out = offer_card_data(ctx, stream, offer, who);
-    out.update({{"product", shown.title}, {"is_on_sale", shown.is_on_sale},
+    auto out = offer_card_data(ctx, stream, offer, viewer);
+    out.update({{"product", shown_product.title}, {"is_on_sale", shown_product.is_on_sale},
         {"is_code_pending", code_state == promo_code_state::pending},
         {"is_discount_over",
             code_state == promo_code_state::set && !offer.is_null() && offer.at("discount").is_null()}});
@@ -202,28 +204,28 @@ nlohmann::json shown_offer_data(db::transaction& tx, const context& ctx, const s
 
 } // namespace
 
-void add_sales_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
+void add_sales_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& viewer,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto products = offerable_products(tx, stream);
     const auto orders = list_stream_orders(tx, stream.show_id);
     const auto tip = find_tip_product(tx, stream.show_id).value_or(tip_product{});
     nlohmann::json sales{{"action", stream.studio_path() + "/sales"},
-        {"may_change", rights_of(who).can_edit(stream.course_id)}, {"has_products", !products.empty()},
+        {"may_change", rights_of(viewer).can_edit(stream.course_id)}, {"has_products", !products.empty()},
         {"accepts_tips", tip.is_enabled}, {"can_be_thanked", !tip.currencies.empty()},
-        {"bought", order_totals_view(orders, false, who.language)},
-        {"thanked", order_totals_view(orders, true, who.language)}, {"has_orders", !orders.empty()},
+        {"bought", order_totals_view(orders, false, viewer.language)},
+        {"thanked", order_totals_view(orders, true, viewer.language)}, {"has_orders", !orders.empty()},
         {"error", ""}};
-    if (const auto shown = std::ranges::find_if(products, &offerable_product::is_shown);
-        shown != products.end())
-        sales["shown"] = shown_offer_data(tx, ctx, stream, who, *shown);
-    else if (!products.empty() && rights_of(who).can_edit(stream.course_id))
-        sales["form"] = offer_form_data(tx, tr, stream, who, products);
+    if (const auto shown_product = std::ranges::find_if(products, &offerable_product::is_shown);
+        shown_product != products.end())
+        sales["shown"] = shown_offer_data(tx, ctx, stream, viewer, *shown_product);
+    else if (!products.empty() && rights_of(viewer).can_edit(stream.course_id))
+        sales["form"] = offer_form_data(tx, tr, stream, viewer, products);
     for (std::size_t i = 0; i < std::min(orders.size(), max_listed_orders); ++i)
         sales["orders"].push_back({{"what", orders[i].title}, {"is_tip", orders[i].is_tip},
             {"at", tr.format_time(orders[i].paid_at)}, {"is_refunded", orders[i].refunded > 0},
-            {"paid", base::format_money(orders[i].to_money(orders[i].amount), who.language)}});
+            {"paid", base::format_money(orders[i].to_money(orders[i].amount), viewer.language)}});
     data["sales"] = std::move(sales);
     scripts.push_back(ctx.pages.asset_path("live_sales.js"));
 }

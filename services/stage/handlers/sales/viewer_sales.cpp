@@ -21,19 +21,19 @@
 namespace coursegate::stage {
 namespace {
 
-bool pays_in_stars(const visitor& who)
+bool pays_in_stars(const visitor& viewer)
 {
-    return who.auth.signed_in_by == "mini_app"; // Telegram allows no other currency there
+    return viewer.auth.signed_in_by == "mini_app"; // Telegram allows no other currency there
 }
 
 // The likeliest first, as in billing's shop.
-std::vector<std::string> preferred_currencies(const visitor& who)
+std::vector<std::string> preferred_currencies(const visitor& viewer)
 {
     std::vector<std::string> out{"EUR", "USD", "RUB", "UAH", "USDT", "TON", "XTR"};
-    const auto own = std::ranges::find(out, pays_in_stars(who)     ? "XTR"
-                                            : who.language == "ru" ? "RUB"
-                                            : who.language == "uk" ? "UAH"
-                                                                   : "EUR");
+    const auto own = std::ranges::find(out, pays_in_stars(viewer)     ? "XTR"
+                                            : viewer.language == "ru" ? "RUB"
+                                            : viewer.language == "uk" ? "UAH"
+                                                                      : "EUR");
     std::rotate(out.begin(), own, own + 1);
     return out;
 }
@@ -52,29 +52,30 @@ nlohmann::json offer_unless_redundant(const nlohmann::json& offer, const std::ve
 }
 
 // Null if the viewer can't send tips. The form of a closed chat is hidden until a batch opens the chat.
-nlohmann::json tip_form_data(db::transaction& tx, const stream& stream, const visitor& who)
+nlohmann::json tip_form_data(db::transaction& tx, const stream& stream, const visitor& viewer)
 {
-    const auto taken = find_tip_product(tx, stream.show_id).value_or(tip_product{}).currencies;
+    const auto accepted_currencies = find_tip_product(tx, stream.show_id).value_or(tip_product{}).currencies;
     auto choices = nlohmann::json::array();
-    for (const auto& currency : preferred_currencies(who))
-        if (std::ranges::count(taken, currency) > 0 && (currency == "XTR" || !pays_in_stars(who)))
+    for (const auto& currency : preferred_currencies(viewer))
+        if (std::ranges::count(accepted_currencies, currency) > 0 &&
+            (currency == "XTR" || !pays_in_stars(viewer)))
             choices.push_back({{"code", currency}, {"is_stars", currency == "XTR"}});
-    const auto obstacles = load_tip_restrictions(tx, stream.show_id, who.user_id);
-    if (choices.empty() || obstacles.is_banned)
+    const auto restrictions = load_tip_restrictions(tx, stream.show_id, viewer.user_id);
+    if (choices.empty() || restrictions.is_banned)
         return nullptr;
     return {{"action", stream.viewer_page_path() + "/tips"}, {"choices", choices},
-        {"is_closed", obstacles.is_closed}};
+        {"is_closed", restrictions.is_closed}};
 }
 
-stream require_viewable_stream(db::transaction& tx, const visitor& who, const base::uuid& show_id)
+stream require_viewable_stream(db::transaction& tx, const visitor& viewer, const base::uuid& show_id)
 {
-    if (!find_viewer_access(tx, show_id, who.user_id))
+    if (!find_viewer_access(tx, show_id, viewer.user_id))
         throw site::not_found("Event not found.");
     return require_stream(tx, show_id);
 }
 
 // Nothing is ordered yet. After a crash the viewer sends the form again, and the last message is used.
-async::task<http::response> handle_tip_form(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> handle_tip_form(const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request);
@@ -86,14 +87,14 @@ async::task<http::response> handle_tip_form(const context& ctx, http::request& r
     std::string next_url;
     nlohmann::json data;
     const auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            const auto stream = require_viewable_stream(tx, who, show_id);
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            const auto stream = require_viewable_stream(tx, viewer, show_id);
             data = {{"title", stream.title}, {"path", stream.viewer_page_path()},
-                {"tip", tip_form_data(tx, stream, who)}};
-            const auto item = save_tip_message(tx, show_id, who.user_id, text, is_anonymous);
+                {"tip", tip_form_data(tx, stream, viewer)}};
+            const auto item = save_tip_message(tx, show_id, viewer.user_id, text, is_anonymous);
             if (std::ranges::count(item.currencies, currency) == 0)
                 throw site::validation_error(
-                    "currency", texts::say("The seller does not accept this payment method."));
+                    "currency", texts::msg("The seller does not accept this payment method."));
             site::parse_money_input(
                 amount, base::parse_currency(currency).value(), "amount"); // billing knows the limits
             next_url = "/shop/" + base::to_string(item.product_id) + "?from=live-" +
@@ -103,31 +104,33 @@ async::task<http::response> handle_tip_form(const context& ctx, http::request& r
     if (error.empty())
         co_return http::response::redirect(next_url);
     data["error"] = error;
-    co_return to_response(ctx.pages.render_content("live_tip", data, reader_of(who)), 422);
+    co_return to_response(ctx.pages.render_content("live_tip", data, reader_of(viewer)), 422);
 }
 
-async::task<http::response> viewer_offer_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> viewer_offer_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
-        const auto offer = offer_json(tx, require_viewable_stream(tx, who, show_id).show_id);
+        const auto offer = offer_json(tx, require_viewable_stream(tx, viewer, show_id).show_id);
         return nlohmann::json{
-            {"offer", offer_unless_redundant(offer, redundant_product_paths(tx, who.user_id))}};
+            {"offer", offer_unless_redundant(offer, redundant_product_paths(tx, viewer.user_id))}};
     }));
 }
 
-async::task<http::response> prepare_tip_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> prepare_tip_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::body_reader body(request);
     const auto text = body.optional_text("comment").value_or("");
     const bool is_anonymous = body.optional_flag("is_anonymous").value_or(false);
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
         const auto item = save_tip_message(
-            tx, require_viewable_stream(tx, who, show_id).show_id, who.user_id, text, is_anonymous);
+            tx, require_viewable_stream(tx, viewer, show_id).show_id, viewer.user_id, text, is_anonymous);
         return site::json_response(
             200, {{"product_id", base::to_string(item.product_id)}, {"currencies", item.currencies}});
     });
@@ -145,19 +148,19 @@ nlohmann::json decimal_prices(const nlohmann::json& offer)
 
 // live_offer.js builds the same card from a batch.
 nlohmann::json offer_card_data(
-    const context& ctx, const stream& stream, const nlohmann::json& offer, const visitor& who)
+    const context& ctx, const stream& stream, const nlohmann::json& offer, const visitor& viewer)
 {
-    const auto currencies = preferred_currencies(who);
+    const auto currencies = preferred_currencies(viewer);
     nlohmann::json card{{"is_shown", !offer.is_null()}, {"offer", offer.dump()}, {"currencies", currencies},
         {"now", base::to_iso8601(base::now())}};
     if (offer.is_null())
         return card;
-    const site::page_translator tr(ctx.pages, who);
+    const site::page_translator tr(ctx.pages, viewer);
     const auto currency =
         std::ranges::find_if(currencies, [&](const auto& c) { return offer.at("prices").contains(c); });
-    const auto price_in = [&](const nlohmann::json& priced) {
-        const auto price = offer_price(priced, *currency);
-        return price.parts == 0 ? tr.text(texts::say("Free")) : base::format_money(price, who.language);
+    const auto price_in = [&](const nlohmann::json& item) {
+        const auto price = offer_price(item, *currency);
+        return price.parts == 0 ? tr.text(texts::msg("Free")) : base::format_money(price, viewer.language);
     };
     const auto& left = offer.at("seats_left");
     card.update({{"product", offer.at("title")}, {"product_path", offer.at("path")},
@@ -188,16 +191,16 @@ nlohmann::json offer_json(db::transaction& tx, const base::uuid& show_id)
     return offer;
 }
 
-void add_offer_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& who,
+void add_offer_data(db::transaction& tx, const context& ctx, const stream& stream, const visitor& viewer,
     nlohmann::json& data, std::vector<std::string>& scripts)
 {
     // All viewers share the batches, so the page itself must know which later offers to skip.
-    const auto redundant = redundant_product_paths(tx, who.user_id);
+    const auto redundant = redundant_product_paths(tx, viewer.user_id);
     data["money"] = offer_card_data(
-        ctx, stream, offer_unless_redundant(load_current_offer(tx, stream.show_id), redundant), who);
+        ctx, stream, offer_unless_redundant(load_current_offer(tx, stream.show_id), redundant), viewer);
     data["money"]["redundant"] = redundant;
-    data["money"]["pays_in_stars"] = pays_in_stars(who);
-    data["money"]["tip"] = tip_form_data(tx, stream, who);
+    data["money"]["pays_in_stars"] = pays_in_stars(viewer);
+    data["money"]["tip"] = tip_form_data(tx, stream, viewer);
     scripts.push_back(ctx.pages.asset_path("live_offer.js"));
 }
 

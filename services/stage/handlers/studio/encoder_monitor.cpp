@@ -108,18 +108,18 @@ async::task<void> measure_audio_level(const context& ctx, segments_by_name& segm
     for (const auto& name : names) {
         std::string files;
         const std::span all(segments[name]);
-        for (const auto& one : all.last(std::min<std::size_t>(all.size(), 3)))
+        for (const auto& segment : all.last(std::min<std::size_t>(all.size(), 3)))
             files +=
                 (files.empty() ? "concat:" : "|") +
-                (ctx.settings.media_dir / "hls" / name / (std::to_string(one.began_ms) + ".ts")).string();
+                (ctx.settings.media_dir / "hls" / name / (std::to_string(segment.began_ms) + ".ts")).string();
         if (files.empty())
             continue;
         std::vector<std::string> arguments{"ffmpeg", "-hide_banner", "-nostats", "-threads", "1",
             "-filter_threads", "1", "-protocol_whitelist", "concat,file", "-codec_whitelist",
             "h264,aac,mp3float", "-max_pixels", "16777216", "-f", "mpegts", "-i", files, "-vn", "-af",
             "volumedetect", "-f", "null", "-"};
-        const auto done = co_await run_process(std::move(arguments));
-        const auto peak = parse_peak_volume(done.errors);
+        const auto result = co_await run_process(std::move(arguments));
+        const auto peak = parse_peak_volume(result.errors);
         auto body = [&](db::transaction& tx) { save_audio_level(tx, name, *peak); };
         if (peak)
             co_await ctx.db.autocommit(body);
@@ -130,8 +130,8 @@ async::task<void> measure_audio_level(const context& ctx, segments_by_name& segm
 async::task<void> poll_origin(const context& ctx, origin_client& origin, const streams_snapshot& round)
 {
     const auto xml = co_await origin.get("/stat");
-    auto seen = parse_publishers(xml.value_or(""));
-    if (!seen) {
+    auto publishers = parse_publishers(xml.value_or(""));
+    if (!publishers) {
         co_await ctx.db.transact(record_origin_outage);
         co_return;
     }
@@ -139,19 +139,19 @@ async::task<void> poll_origin(const context& ctx, origin_client& origin, const s
         [&](db::transaction& tx) { record_origin_worker(tx, parse_origin_worker(*xml), round.now); });
     segments_by_name segments;
     std::map<std::string, encoder_timing> timings;
-    for (const auto& one : *seen) {
-        const auto known = round.encoders.find(one.name);
-        if (known == round.encoders.end() || known->second.encoder_id != one.client_id)
+    for (const auto& publisher : *publishers) {
+        const auto encoder = round.encoders.find(publisher.name);
+        if (encoder == round.encoders.end() || encoder->second.encoder_id != publisher.client_id)
             continue;
-        const auto playlist = co_await origin.get("/hls/" + one.name + "/index.m3u8");
-        segments[one.name] = parse_segments(playlist.value_or(""),
-            known->second.encoder_connected_at.time_since_epoch() / std::chrono::milliseconds(1));
-        timings[one.name] = judge_timing(known->second.timing, segments[one.name]);
+        const auto playlist = co_await origin.get("/hls/" + publisher.name + "/index.m3u8");
+        segments[publisher.name] = parse_segments(playlist.value_or(""),
+            encoder->second.encoder_connected_at.time_since_epoch() / std::chrono::milliseconds(1));
+        timings[publisher.name] = assess_timing(encoder->second.timing, segments[publisher.name]);
     }
-    const auto unwanted = co_await ctx.db.autocommit(
-        [&](db::transaction& tx) { return reconcile_with_origin(tx, *seen, timings, round.now); });
-    for (const auto& one : unwanted)
-        co_await origin.disconnect_publisher(one.name, one.client_id);
+    const auto to_disconnect = co_await ctx.db.autocommit(
+        [&](db::transaction& tx) { return reconcile_with_origin(tx, *publishers, timings, round.now); });
+    for (const auto& publisher : to_disconnect)
+        co_await origin.disconnect_publisher(publisher.name, publisher.client_id);
     if (!segments.empty() && !ctx.settings.media_dir.empty())
         co_await measure_audio_level(ctx, segments);
 }

@@ -15,24 +15,26 @@ namespace coursegate::stage {
 namespace {
 
 async::task<http::response> get_stream_status_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
-    const auto found = co_await ctx.db.snapshot(
-        [&](db::transaction& tx) { return stream_status_json(tx, stream_for_staff_view(tx, who, show_id)); });
+    const auto found = co_await ctx.db.snapshot([&](db::transaction& tx) {
+        return stream_status_json(tx, stream_for_staff_view(tx, viewer, show_id));
+    });
     co_return http::response::json(200, found);
 }
 
-async::task<http::response> stream_key_route(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> stream_key_route(
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::query_reader(request).reject_unread_fields();
     const auto found = co_await ctx.db.transact([&](db::transaction& tx) {
         nlohmann::json out{{"server", ctx.settings.rtmp_url}, {"key", nullptr}};
-        if (may_encoder_publish(lock_stream_for_staff(tx, who, show_id), base::now())) {
+        if (may_encoder_publish(lock_stream_for_staff(tx, viewer, show_id), base::now())) {
             out["key"] = stream_key(tx, ctx.keys, show_id).expose();
-            record_key_reader(tx, show_id, who.user_id);
+            record_key_reader(tx, show_id, viewer.user_id);
         }
         return out;
     });
@@ -40,13 +42,13 @@ async::task<http::response> stream_key_route(const context& ctx, http::request& 
 }
 
 async::task<http::response> stream_action_route(
-    const context& ctx, stream_action* action, http::request& request, const visitor& who)
+    const context& ctx, stream_action* action, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "show_id");
     site::body_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(ctx.db, ctx.keys, request, by, [&](db::transaction& tx) {
-        action(tx, by, lock_stream_for_staff(tx, who, show_id));
+        action(tx, by, lock_stream_for_staff(tx, viewer, show_id));
         return site::json_response(200, stream_status_json(tx, require_stream(tx, show_id)));
     });
 }

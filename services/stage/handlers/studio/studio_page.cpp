@@ -26,18 +26,18 @@ namespace {
 
 // For live_state.part.html and live_health.part.html.
 nlohmann::json studio_status_data(
-    db::transaction& tx, const context& ctx, const visitor& who, const stream& stream)
+    db::transaction& tx, const context& ctx, const visitor& viewer, const stream& stream)
 {
     const auto now = base::now();
     auto out = stream_status_json(tx, stream);
     out.update({{"is_" + std::string(base::name_of(stream.state)), true},
-        {"is_cancelled", stream.is_cancelled}, {"edits", rights_of(who).can_edit(stream.course_id)},
+        {"is_cancelled", stream.is_cancelled}, {"edits", rights_of(viewer).can_edit(stream.course_id)},
         {"may_end", may_end_stream(stream, now)}, {"may_reopen", may_reopen_stream(stream, now)},
         {"takes_encoder", may_encoder_publish(stream, now)},
         {"is_late", stream.is_late(now) && may_encoder_publish(stream, now)}});
     if (const int waiting = stream.is_late(now) ? count_viewers(tx, stream.show_id) : 0; waiting > 0)
         out["waiting_viewers"] = waiting;
-    add_disk_space_data(tx, ctx, stream, who, out);
+    add_disk_space_data(tx, ctx, stream, viewer, out);
     if (auto& arrival = out["encoder_statistics"]; !arrival.is_null()) {
         for (const auto& name : nlohmann::json(arrival["findings"]))
             arrival["has_" + name.get<std::string>()] = true;
@@ -51,66 +51,66 @@ nlohmann::json studio_status_data(
 }
 
 async::task<http::response> render_studio_page(
-    const context& ctx, http::request& request, const visitor& who, std::string error)
+    const context& ctx, http::request& request, const visitor& viewer, std::string error)
 {
     const auto show_id = site::path_uuid(request, "id");
     std::vector<std::string> scripts;
     const auto data = co_await ctx.db.transact([&](db::transaction& tx) {
-        const auto stream = stream_for_staff_view(tx, who, show_id);
+        const auto stream = stream_for_staff_view(tx, viewer, show_id);
         scripts = {ctx.pages.asset_path("live_studio.js")};
-        const bool edits = rights_of(who).can_edit(stream.course_id);
+        const bool edits = rights_of(viewer).can_edit(stream.course_id);
         nlohmann::json out{{"show_id", base::to_string(show_id)}, {"title", stream.title},
-            {"header", event_header_data(ctx, who, stream, "studio")}, {"edits", edits},
-            {"studio", studio_status_data(tx, ctx, who, stream)}};
+            {"header", event_header_data(ctx, viewer, stream, "studio")}, {"edits", edits},
+            {"studio", studio_status_data(tx, ctx, viewer, stream)}};
         out["studio"]["error"] = error;
         if (edits && may_encoder_publish(stream, base::now())) {
             out["studio"]["obs"] = {
                 {"server", ctx.settings.rtmp_url}, {"key", stream_key(tx, ctx.keys, show_id).expose()}};
-            record_key_reader(tx, show_id, who.user_id);
+            record_key_reader(tx, show_id, viewer.user_id);
         }
         // The other features' parts.
-        add_player_data(tx, ctx, stream, who, out, scripts);
-        add_chat_data(tx, ctx, stream, who, out, scripts);
-        add_sales_data(tx, ctx, stream, who, out, scripts);
+        add_player_data(tx, ctx, stream, viewer, out, scripts);
+        add_chat_data(tx, ctx, stream, viewer, out, scripts);
+        add_sales_data(tx, ctx, stream, viewer, out, scripts);
         return out;
     });
-    auto part = ctx.pages.render_content("live_studio", data, reader_of(who));
+    auto part = ctx.pages.render_content("live_studio", data, reader_of(viewer));
     part.is_wide = true;
     part.scripts = std::move(scripts);
     co_return to_response(part, error.empty() ? 200 : 422);
 }
 
-async::task<http::response> studio_page(const context& ctx, http::request& request, const visitor& who)
+async::task<http::response> studio_page(const context& ctx, http::request& request, const visitor& viewer)
 {
-    return render_studio_page(ctx, request, who, {});
+    return render_studio_page(ctx, request, viewer, {});
 }
 
 // What live_studio.js asks for every two seconds.
 async::task<http::response> studio_status_route(
-    const context& ctx, http::request& request, const visitor& who)
+    const context& ctx, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     const auto data = co_await ctx.db.snapshot([&](db::transaction& tx) {
-        return studio_status_data(tx, ctx, who, stream_for_staff_view(tx, who, show_id));
+        return studio_status_data(tx, ctx, viewer, stream_for_staff_view(tx, viewer, show_id));
     });
-    const auto reader = reader_of(who);
+    const auto key_reader = reader_of(viewer);
     const nlohmann::json out{{"state", data["state"]},
-        {"state_html", ctx.pages.render_partial("live_state", data, reader)},
-        {"arrival_html", ctx.pages.render_partial("live_health", data, reader)}};
+        {"state_html", ctx.pages.render_partial("live_state", data, key_reader)},
+        {"arrival_html", ctx.pages.render_partial("live_health", data, key_reader)}};
     co_return http::response::json(200, out);
 }
 
 async::task<http::response> handle_studio_form(
-    const context& ctx, stream_action* action, http::request& request, const visitor& who)
+    const context& ctx, stream_action* action, http::request& request, const visitor& viewer)
 {
     const auto show_id = site::path_uuid(request, "id");
     site::submitted_form(request).reject_unread_fields();
     auto error =
-        co_await site::catch_form_error_text(ctx.pages, who, ctx.db.transact([&](db::transaction& tx) {
-            action(tx, who.as_actor(request), lock_stream_for_staff(tx, who, show_id));
+        co_await site::catch_form_error_text(ctx.pages, viewer, ctx.db.transact([&](db::transaction& tx) {
+            action(tx, viewer.as_actor(request), lock_stream_for_staff(tx, viewer, show_id));
         }));
     if (!error.empty())
-        co_return co_await render_studio_page(ctx, request, who, std::move(error));
+        co_return co_await render_studio_page(ctx, request, viewer, std::move(error));
     co_return http::response::redirect("/admin/events/" + base::to_string(show_id) + "/live");
 }
 

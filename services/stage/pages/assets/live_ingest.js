@@ -27,14 +27,14 @@ export class BrowserStream {
   async run() {
     this.reportStatus('connecting');
     for (;;) {
-      const why = await this.sendSession();
-      if (['ended', 'replaced', 'refused'].includes(why)) return this.reportStatus(why);
+      const reason = await this.sendSession();
+      if (['ended', 'replaced', 'refused'].includes(reason)) return this.reportStatus(reason);
       if (this.isStopped) return this.reportStatus('stopped');
-      if (why === 'slow') this.level = Math.min(this.level + 1, BITRATES.length - 1);
-      if (why === 'fast') this.level -= 1;
-      if (why === 'lost') this.failures += 1;
-      if (why === 'busy') this.failures = MAX_FAILURES;
-      this.reportStatus(why === 'offline' ? why : this.waitingStatus);
+      if (reason === 'slow') this.level = Math.min(this.level + 1, BITRATES.length - 1);
+      if (reason === 'fast') this.level -= 1;
+      if (reason === 'lost') this.failures += 1;
+      if (reason === 'busy') this.failures = MAX_FAILURES;
+      this.reportStatus(reason === 'offline' ? reason : this.waitingStatus);
     }
   }
 

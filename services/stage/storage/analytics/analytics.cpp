@@ -61,9 +61,9 @@ constexpr db::statement select_listed_viewers{"numbers.select_listed_viewers", R
         else true end
     order by p.live_seconds + p.recording_seconds desc, p.user_id offset $4 limit $5)"};
 
-void add_to_sums(std::vector<base::money>& sums, const std::vector<base::money>& more)
+void add_to_sums(std::vector<base::money>& sums, const std::vector<base::money>& amounts)
 {
-    for (const auto& amount : more)
+    for (const auto& amount : amounts)
         if (const auto sum = std::ranges::find(sums, amount.currency, &base::money::currency);
             sum != sums.end())
             sum->parts += amount.parts;
@@ -75,29 +75,29 @@ void add_stream_orders(db::transaction& tx, const base::uuid& show_id, stream_an
 {
     for (const auto& row : tx.exec(select_unrefunded_orders, show_id)) {
         const bool is_tip = db::get<bool>(row, "is_tip");
-        stream_revenue some{is_tip ? 0 : db::get<std::int64_t>(row, "orders")};
+        stream_revenue row_revenue{is_tip ? 0 : db::get<std::int64_t>(row, "orders")};
         if (const auto amount = db::get<std::int64_t>(row, "amount"); amount > 0)
-            (is_tip ? some.tip : some.sales)
+            (is_tip ? row_revenue.tip : row_revenue.sales)
                 .push_back({amount, base::parse_currency(db::get<std::string>(row, "currency")).value()});
-        out.revenue_totals.add(some);
+        out.revenue_totals.add(row_revenue);
         const auto minute =
             std::ranges::find(out.minutes, db::get<base::time_point>(row, "minute"), &stream_minute::minute);
         if (minute != out.minutes.end())
-            minute->revenue_totals.add(some);
+            minute->revenue_totals.add(row_revenue);
         const auto offer_id = db::get_optional<std::int64_t>(row, "offer_id").value_or(0);
         if (const auto offer = std::ranges::find(out.offers, offer_id, &offer_analytics::offer_id);
             offer != out.offers.end())
-            offer->revenue_totals.add(some);
+            offer->revenue_totals.add(row_revenue);
     }
 }
 
 } // namespace
 
-void stream_revenue::add(const stream_revenue& more)
+void stream_revenue::add(const stream_revenue& other)
 {
-    orders += more.orders;
-    add_to_sums(sales, more.sales);
-    add_to_sums(tip, more.tip);
+    orders += other.orders;
+    add_to_sums(sales, other.sales);
+    add_to_sums(tip, other.tip);
 }
 
 previous_stream load_previous_stream(db::transaction& tx, const stream& stream)
@@ -137,8 +137,8 @@ std::vector<listed_viewer> list_viewers(
 {
     auto out = db::read_all<listed_viewer>(
         tx.exec(select_listed_viewers, show_id, search.only, search.with_sales, search.offset, search.limit));
-    for (auto& one : out)
-        one.email = site::display_email(one.email);
+    for (auto& viewer : out)
+        viewer.email = site::display_email(viewer.email);
     return out;
 }
 

@@ -43,7 +43,7 @@ struct stream_revenue
     std::vector<base::money> sales{};
     std::vector<base::money> tip{};
 
-    void add(const stream_revenue& more);
+    void add(const stream_revenue& other);
 };
 BOOST_DESCRIBE_STRUCT(stream_revenue, (), (orders, sales, tip))
 

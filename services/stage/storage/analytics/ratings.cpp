@@ -54,20 +54,22 @@ std::optional<rating> find_rating(db::transaction& tx, const base::uuid& show_id
     return db::read_first<rating>(tx.exec(select_own_rating, show_id, user_id));
 }
 
-rating save_rating(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id, rating given)
+rating save_rating(
+    db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id, rating submitted)
 {
     if (tx.exec(select_has_watched, show_id, user_id).empty())
         throw site::not_found("Stream not found, or you have not watched it.");
     if (!require_stream(tx, show_id).is_over()) {
-        const std::string text(texts::say("You can rate the stream after it ends."));
-        site::request_error no(site::error_kind::conflict, "stream_not_over", text);
-        no.set_user_message({text, {}});
-        throw no;
+        const std::string text(texts::msg("You can rate the stream after it ends."));
+        site::request_error error(site::error_kind::conflict, "stream_not_over", text);
+        error.set_user_message({text, {}});
+        throw error;
     }
-    given.comment =
-        base::trimmed(given.comment).empty() ? "" : site::validate_plain_text(given.comment, "comment", 500);
-    tx.exec(upsert_rating, show_id, user_id, given.stars, given.comment);
-    return given;
+    submitted.comment = base::trimmed(submitted.comment).empty()
+                            ? ""
+                            : site::validate_plain_text(submitted.comment, "comment", 500);
+    tx.exec(upsert_rating, show_id, user_id, submitted.stars, submitted.comment);
+    return submitted;
 }
 
 void purge_analytics(db::transaction& tx)

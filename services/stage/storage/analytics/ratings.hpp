@@ -26,7 +26,8 @@ std::optional<rating> find_rating(db::transaction& tx, const base::uuid& show_id
 
 // Replaces the user's rating, and returns it as it is stored. Throws `request_error`: not_found for someone who has
 // not watched such a stream, conflict before the end, or a validation error for "words".
-rating save_rating(db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id, rating given);
+rating save_rating(
+    db::transaction& tx, const base::uuid& show_id, const base::uuid& user_id, rating submitted);
 
 // Ratings and replays stay 400 days, as the minutes of the live video do.
 void purge_analytics(db::transaction& tx);

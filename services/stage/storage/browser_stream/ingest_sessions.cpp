@@ -47,9 +47,9 @@ std::string accept_chunk(db::transaction& tx, const base::uuid& show_id, const v
 }
 
 std::optional<claimed_session> claim_ingest_session(
-    db::transaction& tx, const std::vector<base::uuid>& fed_shows, bool is_last_slot)
+    db::transaction& tx, const std::vector<base::uuid>& relayed_shows, bool is_last_slot)
 {
-    return db::read_first<claimed_session>(tx.exec(claim_waiting_session, fed_shows, is_last_slot));
+    return db::read_first<claimed_session>(tx.exec(claim_waiting_session, relayed_shows, is_last_slot));
 }
 
 fetched_chunks pop_pending_chunks(db::transaction& tx, const base::uuid& ingest_session_id)

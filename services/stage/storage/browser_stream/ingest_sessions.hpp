@@ -43,11 +43,11 @@ struct claimed_session
     bool is_h264 = false;
 };
 
-// A session is claimed once, because a second ffmpeg cannot start mid-stream. Sessions of `fed_shows` wait: the
+// A session is claimed once, because a second ffmpeg cannot start mid-stream. Sessions of `relayed_shows` wait: the
 // previous session's ffmpeg may still connect to the origin and be mistaken for the new one.
 // The last slot goes only to a course that has none, so that one course cannot take them all.
 std::optional<claimed_session> claim_ingest_session(
-    db::transaction& tx, const std::vector<base::uuid>& fed_shows, bool is_last_slot);
+    db::transaction& tx, const std::vector<base::uuid>& relayed_shows, bool is_last_slot);
 
 struct fetched_chunks
 {

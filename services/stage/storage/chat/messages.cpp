@@ -58,43 +58,43 @@ constexpr db::statement delete_old_chats{"stage.delete_old_chats", R"(
             and closed_at < now() - interval '1 day'
         limit 5))"};
 
-site::request_error chat_error(const std::string& why, int seconds)
+site::request_error chat_error(const std::string& refusal, int seconds)
 {
-    using texts::say;
+    using texts::msg;
     const auto limit = [](std::string_view text, int left = 0) {
         return site::limit_reached("text", {std::string(text), {{"seconds", std::to_string(left)}}});
     };
-    if (why == "banned")
+    if (refusal == "banned")
         return site::validation_error(
-            "text", say("You have been banned from the chat. You can still watch the stream."));
-    if (why == "closed")
+            "text", msg("You have been banned from the chat. You can still watch the stream."));
+    if (refusal == "closed")
         return site::validation_error(
-            "text", say("The chat opens an hour before the stream starts and closes shortly after it ends."));
-    if (why == "no_question")
+            "text", msg("The chat opens an hour before the stream starts and closes shortly after it ends."));
+    if (refusal == "no_question")
         return site::validation_error(
-            "text", say("The chat is in questions-only mode. Include a question mark."));
-    if (why == "slow")
-        return limit(say("Slow mode: you can send another message in {seconds} s."), seconds);
-    if (why == "fast")
-        return limit(say("You are sending messages too fast. Wait a few seconds."));
-    return limit(say("You have reached the message limit for this chat."));
+            "text", msg("The chat is in questions-only mode. Include a question mark."));
+    if (refusal == "slow")
+        return limit(msg("Slow mode: you can send another message in {seconds} s."), seconds);
+    if (refusal == "fast")
+        return limit(msg("You are sending messages too fast. Wait a few seconds."));
+    return limit(msg("You have reached the message limit for this chat."));
 }
 
 } // namespace
 
-nlohmann::json add_chat_message(
-    db::transaction& tx, const chat_participant& by, const std::string& text, const base::uuid& once)
+nlohmann::json add_chat_message(db::transaction& tx, const chat_participant& by, const std::string& text,
+    const base::uuid& idempotency_key)
 {
     const auto message = site::validate_form_line(text, "text", max_message_length);
     if (message.empty())
-        throw site::validation_error("text", texts::say("Enter some text first."));
+        throw site::validation_error("text", texts::msg("Enter some text first."));
     std::optional<std::string> html;
     if (by.is_staff) // a link opens in another tab, so that the video continues
         html = boost::replace_all_copy(site::plain_text_to_html(message), "<a ", "<a target=\"_blank\" ");
     const auto rows =
-        tx.exec(call_post_chat_message, by.show_id, by.user_id, by.is_staff, message, once, html);
-    if (const auto why = db::get_optional<std::string>(rows[0], "refusal"))
-        throw chat_error(*why, db::get_optional<int>(rows[0], "seconds").value_or(0));
+        tx.exec(call_post_chat_message, by.show_id, by.user_id, by.is_staff, message, idempotency_key, html);
+    if (const auto refusal = db::get_optional<std::string>(rows[0], "refusal"))
+        throw chat_error(*refusal, db::get_optional<int>(rows[0], "seconds").value_or(0));
     return nlohmann::json::parse(db::get<std::string>(rows[0], "message"));
 }
 
@@ -106,16 +106,16 @@ void add_tip_message(db::transaction& tx, const base::uuid& show_id, const base:
 }
 
 void add_reactions(db::transaction& tx, const chat_participant& by, const std::vector<std::int64_t>& counts,
-    const base::uuid& once)
+    const base::uuid& idempotency_key)
 {
-    const auto tapped = tx.exec(call_add_reactions, by.show_id, by.user_id, counts, once);
-    if (const auto why = db::get_optional<std::string>(tapped[0], "refusal"))
-        throw chat_error(*why, 0);
+    const auto rows = tx.exec(call_add_reactions, by.show_id, by.user_id, counts, idempotency_key);
+    if (const auto refusal = db::get_optional<std::string>(rows[0], "refusal"))
+        throw chat_error(*refusal, 0);
 }
 
-nlohmann::json load_chat_snapshot(db::transaction& tx, const chat_participant& reader)
+nlohmann::json load_chat_snapshot(db::transaction& tx, const chat_participant& participant)
 {
-    const auto found = tx.exec(select_chat, reader.show_id, reader.user_id);
+    const auto found = tx.exec(select_chat, participant.show_id, participant.user_id);
     return nlohmann::json::parse(db::get<std::string>(found[0], "chat"));
 }
 
@@ -128,9 +128,9 @@ std::vector<nlohmann::json> list_messages_after(
     return out;
 }
 
-batch_poll_result poll_chat_batch(db::transaction& tx, const base::uuid& show_id, std::int64_t wanted)
+batch_poll_result poll_chat_batch(db::transaction& tx, const base::uuid& show_id, std::int64_t batch_number)
 {
-    return db::read<batch_poll_result>(tx.exec(call_poll_chat_batch, show_id, wanted)[0]);
+    return db::read<batch_poll_result>(tx.exec(call_poll_chat_batch, show_id, batch_number)[0]);
 }
 
 void merge_chat_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to)

@@ -33,8 +33,8 @@ struct chat_participant
 
 // Returns the message as batches have it. The same `idempotency_key` with the same text returns the first message again. Throws
 // `request_error` naming "text" if the text, a rule of the chat or a limit forbids the message.
-nlohmann::json add_chat_message(
-    db::transaction& tx, const chat_participant& by, const std::string& text, const base::uuid& once);
+nlohmann::json add_chat_message(db::transaction& tx, const chat_participant& by, const std::string& text,
+    const base::uuid& idempotency_key);
 
 // Adds a tip's message, once for each order, whatever the chat's rules say. `text` is a cleaned line of at most
 // max_message_length characters, and may be empty.
@@ -43,10 +43,10 @@ void add_tip_message(db::transaction& tx, const base::uuid& show_id, const base:
 
 // `counts` are in the order of reaction_kinds. The same `idempotency_key` counts once. Throws `request_error` as add_chat_message().
 void add_reactions(db::transaction& tx, const chat_participant& by, const std::vector<std::int64_t>& counts,
-    const base::uuid& once);
+    const base::uuid& idempotency_key);
 
 // For a page: {rules, reactions, is_banned, pinned, messages}, with the last 50 messages.
-nlohmann::json load_chat_snapshot(db::transaction& tx, const chat_participant& reader);
+nlohmann::json load_chat_snapshot(db::transaction& tx, const chat_participant& participant);
 
 // For staff: up to `limit` messages after the number `after`, each with `is_hidden`.
 std::vector<nlohmann::json> list_messages_after(
@@ -58,7 +58,7 @@ struct batch_poll_result
     bool is_ahead = false;              // the batch before it is not closed either, or there is no such show
 };
 // Closes a batch if one is due, and returns all batches from `pending` on as one. A single statement.
-batch_poll_result poll_chat_batch(db::transaction& tx, const base::uuid& show_id, std::int64_t wanted);
+batch_poll_result poll_chat_batch(db::transaction& tx, const base::uuid& show_id, std::int64_t batch_number);
 
 void merge_chat_accounts(db::transaction& tx, const base::uuid& from, const base::uuid& to);
 // The user's messages lose name and text, and vanish from all pages.

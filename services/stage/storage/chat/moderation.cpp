@@ -46,12 +46,12 @@ pqxx::row lock_and_find_sender(db::transaction& tx, const stream& stream, std::i
 } // namespace
 
 std::optional<chat_participant> find_participant(
-    db::transaction& tx, const stream& stream, const site::visitor& who)
+    db::transaction& tx, const stream& stream, const site::visitor& viewer)
 {
-    const auto admitted = find_viewer_access(tx, stream.show_id, who.user_id);
+    const auto admitted = find_viewer_access(tx, stream.show_id, viewer.user_id);
     if (!admitted)
         return std::nullopt;
-    return chat_participant{stream.show_id, who.user_id, admitted->is_staff};
+    return chat_participant{stream.show_id, viewer.user_id, admitted->is_staff};
 }
 
 void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& stream,
@@ -85,7 +85,7 @@ void pin_message(
         const auto message = lock_and_find_sender(tx, stream, *number);
         if (!db::get<bool>(message, "is_staff") || !message["hidden_in_batch"].is_null())
             throw site::validation_error(
-                "number", texts::say("Only a visible message from the course team can be pinned."));
+                "number", texts::msg("Only a visible message from the course team can be pinned."));
     }
     if (tx.exec(update_pinned_message, stream.show_id, number).affected_rows() > 0)
         site::write_audit(tx, "stage", by, "stream.pin", stream.audit_target(), nullptr,
@@ -97,7 +97,7 @@ chat_ban ban_sender(db::transaction& tx, const site::actor& by, const stream& st
     const auto writer = lock_and_find_sender(tx, stream, number);
     const auto user_id = db::get_optional<base::uuid>(writer, "user_id");
     if (!user_id || db::get<bool>(writer, "is_staff"))
-        throw site::validation_error("number", texts::say("Only viewers can be banned."));
+        throw site::validation_error("number", texts::msg("Only viewers can be banned."));
     tx.exec(call_hide_messages, stream.show_id, std::nullopt, user_id);
     auto ban = db::read<chat_ban>(tx.exec(insert_ban, stream.show_id, number, stream.course_id)[0]);
     site::write_audit(tx, "stage", by, "stream.ban", stream.audit_target(), nullptr,

@@ -29,9 +29,9 @@ struct chat_ban
 };
 BOOST_DESCRIBE_STRUCT(chat_ban, (), (ban_id, name, speaker, banned_at))
 
-// nullopt: `who` may not watch the show.
+// nullopt: `viewer` may not watch the show.
 std::optional<chat_participant> find_participant(
-    db::transaction& tx, const stream& stream, const site::visitor& who);
+    db::transaction& tx, const stream& stream, const site::visitor& viewer);
 
 // `slow_mode_seconds` is the minimum time between two messages of a viewer; 0: no slow mode.
 void set_chat_rules(db::transaction& tx, const site::actor& by, const stream& stream,

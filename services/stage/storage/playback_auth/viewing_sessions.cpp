@@ -43,9 +43,9 @@ constexpr db::statement delete_old_minutes{"stage.delete_old_minutes", R"(
     delete from stage.viewed_minutes where ctid = any(array(
         select ctid from stage.viewed_minutes where minute < now() - interval '400 days' limit 50000)))"};
 
-std::optional<base::uuid> session_of_viewer(const site::visitor& who)
+std::optional<base::uuid> session_of_viewer(const site::visitor& viewer)
 {
-    return who.session_id.is_nil() ? std::nullopt : std::optional(who.session_id);
+    return viewer.session_id.is_nil() ? std::nullopt : std::optional(viewer.session_id);
 }
 
 } // namespace
@@ -58,22 +58,22 @@ std::optional<viewer_access> find_viewer_access(
     return db::read_first<viewer_access>(tx.exec(select_viewer_access, show_id, user_id));
 }
 
-token_decision issue_playback_token(db::transaction& tx, const stream& stream, const site::visitor& who,
+token_decision issue_playback_token(db::transaction& tx, const stream& stream, const site::visitor& viewer,
     const token_request& params, const std::string& token, int devices_per_ticket)
 {
     if (stream.is_cancelled && !params.is_download)
         return {token_verdict::cancelled};
     ensure_stream_row(tx, stream.show_id);
-    return db::read<token_decision>(tx.exec(call_issue_playback_token, stream.show_id, who.user_id,
-        session_of_viewer(who), db::bytea_param(base::sha256(params.old_token)),
+    return db::read<token_decision>(tx.exec(call_issue_playback_token, stream.show_id, viewer.user_id,
+        session_of_viewer(viewer), db::bytea_param(base::sha256(params.old_token)),
         db::bytea_param(base::sha256(token)), params.takes_over, devices_per_ticket)[0]);
 }
 
 std::optional<token_decision> find_other_device(
-    db::transaction& tx, const base::uuid& show_id, const site::visitor& who, int devices_per_ticket)
+    db::transaction& tx, const base::uuid& show_id, const site::visitor& viewer, int devices_per_ticket)
 {
     return db::read_first<token_decision>(
-        tx.exec(select_other_device, show_id, who.user_id, session_of_viewer(who), devices_per_ticket));
+        tx.exec(select_other_device, show_id, viewer.user_id, session_of_viewer(viewer), devices_per_ticket));
 }
 
 void end_invalid_viewings(db::transaction& tx, const base::uuid& show_id, int devices_per_ticket)

@@ -77,12 +77,12 @@ struct token_request
 
 // Makes `token` the only token of the page's viewing, if the verdict is `watch`. Idle sessions and those of the same
 // browser are ended without a prompt.
-token_decision issue_playback_token(db::transaction& tx, const stream& stream, const site::visitor& who,
+token_decision issue_playback_token(db::transaction& tx, const stream& stream, const site::visitor& viewer,
     const token_request& params, const std::string& token, int devices_per_ticket);
 
 // The verdict `elsewhere` if a new page would get it now. Changes nothing.
 std::optional<token_decision> find_other_device(
-    db::transaction& tx, const base::uuid& show_id, const site::visitor& who, int devices_per_ticket);
+    db::transaction& tx, const base::uuid& show_id, const site::visitor& viewer, int devices_per_ticket);
 
 // Ends the viewing sessions whose ticket or session is gone. One statement.
 void end_invalid_viewings(db::transaction& tx, const base::uuid& show_id, int devices_per_ticket);

@@ -39,39 +39,39 @@ constexpr db::statement mark_notified_viewers{"stage.mark_notified_viewers", R"(
     update stage.live_guests g set is_notified = true from due join stage.live_shows() s using (show_id)
     where (g.user_id, g.show_id) = (due.user_id, due.show_id)
     returning g.user_id, g.show_id, not exists (select from tickets.v_requested_tickets t
-        where t.show_id = g.show_id and t.user_id = g.user_id and t.is_valid) as is_unasked,
+        where t.show_id = g.show_id and t.user_id = g.user_id and t.is_valid) as is_unsolicited,
       s.course_id, s.title, s.started_at, exists (
         select from stage.viewing_sessions v where (v.user_id, v.show_id) = (g.user_id, g.show_id)
-            and v.seen_at > s.started_at - interval '40 seconds') as is_there)"};
+            and v.seen_at > s.started_at - interval '40 seconds') as is_watching)"};
 
 struct viewer_to_notify
 {
     base::uuid user_id{};
     base::uuid show_id{};
-    bool is_unasked = false;
+    bool is_unsolicited = false;
     std::int64_t course_id = 0;
     std::string title;
     base::time_point started_at{}; // a postponed show starts again
-    bool is_there = false;
+    bool is_watching = false;
 };
 BOOST_DESCRIBE_STRUCT(
-    viewer_to_notify, (), (user_id, show_id, is_unasked, course_id, title, started_at, is_there))
+    viewer_to_notify, (), (user_id, show_id, is_unsolicited, course_id, title, started_at, is_watching))
 
 // True: more guests may be due.
 bool notify_audience_batch(db::transaction& tx)
 {
-    using texts::say;
+    using texts::msg;
     const auto guests = db::read_all<viewer_to_notify>(tx.exec(mark_notified_viewers));
     for (const auto& guest : guests) {
-        if (guest.is_there)
+        if (guest.is_watching)
             continue;
         const auto id = base::to_string(guest.show_id);
         events::notification_requested notification(
-            events::sender::course_update(guest.course_id, !guest.is_unasked), guest.user_id,
-            "stream_began/" + id + "/" + base::to_iso8601(guest.started_at), say("We are live: “{title}”"),
-            say("The stream has started. Join now."), {{"title", guest.title}});
+            events::sender::course_update(guest.course_id, !guest.is_unsolicited), guest.user_id,
+            "stream_began/" + id + "/" + base::to_iso8601(guest.started_at), msg("We are live: “{title}”"),
+            msg("The stream has started. Join now."), {{"title", guest.title}});
         notification.topic = "streams";
-        notification.set_link("/live/" + id, say("Watch"));
+        notification.set_link("/live/" + id, msg("Watch"));
         notification.course_id = guest.course_id;
         notification.until = base::now() + std::chrono::minutes(30);
         outbox::add(tx, "stage", notification);

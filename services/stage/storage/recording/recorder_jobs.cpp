@@ -21,7 +21,7 @@ BOOST_DESCRIBE_STRUCT(upload_job, (), (show_id, version, upload_url))
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement select_recorder_status{
     "stage.select_recorder_status", "select * from stage.poll_recorder_status($1, $2, $3)"};
@@ -60,7 +60,7 @@ constexpr db::statement select_unannounced_recording{"stage.select_unannounced_r
 constexpr db::statement select_recording_viewers{"stage.select_recording_viewers", R"(
     select r.user_id, stage.recording_until(false, max(r.recording_days), s.ended_at) as until,
         not exists (select from tickets.v_requested_tickets t where t.show_id = $1 and t.user_id = r.user_id and t.is_valid)
-            or (select count(*) > 2 from stage.stream_states where show_id = $1 and state = 'ended') as is_unasked
+            or (select count(*) > 2 from stage.stream_states where show_id = $1 and state = 'ended') as is_unsolicited
     from tickets.v_stream_rights r join stage.streams s using (show_id)
     where show_id = $1 and r.why <> 'staff' and (r.user_id > $2) is not false
         and stage.recording_until(false, r.recording_days, s.ended_at) > now()
@@ -110,7 +110,7 @@ void notify_recording_staff(db::transaction& tx, const stream& stream, const std
             events::sender::school(), user_id, deduplication_key, heading, text, {{"title", stream.title}});
         notification.times = times;
         notification.course_id = stream.course_id;
-        notification.set_link(stream.studio_path() + "/recording", say("Go to recording"));
+        notification.set_link(stream.studio_path() + "/recording", msg("Go to recording"));
         outbox::add(tx, "stage", notification);
     }
 }
@@ -132,9 +132,9 @@ std::vector<recording_files> recordings_to_clean_up(db::transaction& tx)
     return db::read_all<recording_files>(tx.exec(select_recordings_to_clean_up));
 }
 
-void mark_recording_cleaned_up(db::transaction& tx, const recording_files& tidied)
+void mark_recording_cleaned_up(db::transaction& tx, const recording_files& files)
 {
-    tx.exec(update_recording_cleaned_up, tidied.show_id, tidied.version);
+    tx.exec(update_recording_cleaned_up, files.show_id, files.version);
 }
 
 std::optional<concat_job> claim_concat_job(db::transaction& tx)
@@ -164,33 +164,33 @@ void mark_recording_failed(
 
 bool notify_recording_ready(db::transaction& tx)
 {
-    const auto untold = tx.exec(select_unannounced_recording);
-    if (untold.empty())
+    const auto unannounced = tx.exec(select_unannounced_recording);
+    if (unannounced.empty())
         return false;
-    const auto show_id = db::get<base::uuid>(untold[0], "show_id");
-    const auto deduplication_key = "recording/" + db::get<std::string>(untold[0], "version");
+    const auto show_id = db::get<base::uuid>(unannounced[0], "show_id");
+    const auto deduplication_key = "recording/" + db::get<std::string>(unannounced[0], "version");
     const auto stream = find_stream(tx, show_id);
-    const auto heading = say("The recording is ready: “{title}”");
+    const auto heading = msg("The recording is ready: “{title}”");
     std::optional<base::uuid> last;
     for (const auto& row : tx.exec(select_recording_viewers, show_id,
-             db::get_optional<base::uuid>(untold[0], "last_notified_user_id")))
+             db::get_optional<base::uuid>(unannounced[0], "last_notified_user_id")))
     {
         if (!stream)
             break;
         last = db::get<base::uuid>(row, "user_id");
         events::notification_requested notification(
-            events::sender::course_update(stream->course_id, !db::get<bool>(row, "is_unasked")), *last,
-            deduplication_key, heading, say("You can watch it until {ends}."), {{"title", stream->title}});
+            events::sender::course_update(stream->course_id, !db::get<bool>(row, "is_unsolicited")), *last,
+            deduplication_key, heading, msg("You can watch it until {ends}."), {{"title", stream->title}});
         notification.until = notification.times["ends"] = db::get<base::time_point>(row, "until");
         notification.topic = "streams";
         notification.time_zone = stream->time_zone;
         notification.course_id = stream->course_id;
-        notification.set_link(stream->viewer_page_path(), say("Watch recording"));
+        notification.set_link(stream->viewer_page_path(), msg("Watch recording"));
         outbox::add(tx, "stage", notification);
     }
     if (stream && stream->is_over() && !last)
         notify_recording_staff(tx, *stream, deduplication_key + "/staff", heading,
-            say("You can download it or add it to a lesson."), {});
+            msg("You can download it or add it to a lesson."), {});
     tx.exec(update_recording_announced, show_id, last);
     return true;
 }
@@ -203,14 +203,14 @@ void expire_recordings(db::transaction& tx, int keep_days)
         const auto stream = find_stream(tx, unlisted.show_id).value_or(unlisted);
         const auto delete_at = db::get<base::time_point>(row, "delete_at");
         site::actor by;
-        by.who = "stage";
+        by.principal = "stage";
         if (db::get<bool>(row, "is_due"))
             delete_recording(tx, by, stream);
         else if (db::get<bool>(row, "is_near"))
             notify_recording_staff(tx, stream,
                 "recording_ends/" + base::to_string(stream.show_id) + "/" + base::to_iso8601(delete_at),
-                say("A recording will be deleted in a week: “{title}”"),
-                say("It is stored until {ends}. Download it, add it to a lesson, or keep it longer."),
+                msg("A recording will be deleted in a week: “{title}”"),
+                msg("It is stored until {ends}. Download it, add it to a lesson, or keep it longer."),
                 {{"ends", delete_at}});
     }
 }

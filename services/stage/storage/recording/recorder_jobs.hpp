@@ -31,7 +31,7 @@ struct recording_files
     std::optional<base::uuid> version{};
 };
 std::vector<recording_files> recordings_to_clean_up(db::transaction& tx);
-void mark_recording_cleaned_up(db::transaction& tx, const recording_files& tidied);
+void mark_recording_cleaned_up(db::transaction& tx, const recording_files& files);
 
 struct concat_job
 {

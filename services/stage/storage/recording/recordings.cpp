@@ -44,9 +44,9 @@ constexpr db::statement update_recording_deleted{"stage.update_recording_deleted
 
 } // namespace
 
-void audit_recording(db::transaction& tx, const site::actor& by, const stream& stream, const char* what)
+void audit_recording(db::transaction& tx, const site::actor& by, const stream& stream, const char* action)
 {
-    site::write_audit(tx, "stage", by, what, stream.audit_target(), nullptr, {{"title", stream.title}});
+    site::write_audit(tx, "stage", by, action, stream.audit_target(), nullptr, {{"title", stream.title}});
 }
 
 recording load_recording(db::transaction& tx, const base::uuid& show_id, int keep_days)

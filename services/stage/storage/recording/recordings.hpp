@@ -87,7 +87,7 @@ void extend_recording_retention(db::transaction& tx, const site::actor& by, cons
 // No more URLs are issued for the recording. The instance with MEDIA_DIR deletes the files within seconds.
 void delete_recording(db::transaction& tx, const site::actor& by, const stream& stream);
 
-// Writes the audit row `what` about the show's recording.
-void audit_recording(db::transaction& tx, const site::actor& by, const stream& stream, const char* what);
+// Writes the audit row `action` about the show's recording.
+void audit_recording(db::transaction& tx, const site::actor& by, const stream& stream, const char* action);
 
 } // namespace coursegate::stage

@@ -32,16 +32,16 @@ struct offerable_code
     std::optional<base::uuid> product_id{};  // nullopt: it applies to all products
 };
 
-// Whether `who` manages the sales of all courses of the stream's seller.
-bool may_give_discounts(db::transaction& tx, const site::visitor& who, const stream& stream);
+// Whether `viewer` manages the sales of all courses of the stream's seller.
+bool may_give_discounts(db::transaction& tx, const site::visitor& viewer, const stream& stream);
 
-// The usable codes of the stream's seller that `who` may see, among the newest 100.
+// The usable codes of the stream's seller that `viewer` may see, among the newest 100.
 std::vector<offerable_code> offerable_codes(
-    db::transaction& tx, const site::visitor& who, const stream& stream);
+    db::transaction& tx, const site::visitor& viewer, const stream& stream);
 
-// Throws `request_error` naming "code_id", "percent" or "minutes" unless `who` may offer the product at this discount.
-// A code that `who` may not see is refused like an unknown one.
-void authorize_discount(db::transaction& tx, const site::visitor& who, const stream& stream,
+// Throws `request_error` naming "code_id", "percent" or "minutes" unless `viewer` may offer the product at this discount.
+// A code that `viewer` may not see is refused like an unknown one.
+void authorize_discount(db::transaction& tx, const site::visitor& viewer, const stream& stream,
     const base::uuid& product_id, const offer_discount& discount);
 
 } // namespace coursegate::stage

@@ -76,15 +76,15 @@ promo_code_state offer_code_state(db::transaction& tx, const base::uuid& show_id
     return db::get<promo_code_state>(tx.exec(select_code_state, show_id)[0], "state");
 }
 
-void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& stream,
+void show_offer(db::transaction& tx, const site::visitor& viewer, const site::actor& by, const stream& stream,
     const base::uuid& product_id, const offer_discount& discount)
 {
     const auto all = offerable_products(tx, stream);
     const auto chosen = std::ranges::find(all, product_id, &offerable_product::product_id);
     if (chosen == all.end() || !chosen->is_on_sale)
         throw site::validation_error(
-            "product_id", texts::say("This product is not currently sold by the seller of this course."));
-    authorize_discount(tx, who, stream, product_id, discount);
+            "product_id", texts::msg("This product is not currently sold by the seller of this course."));
+    authorize_discount(tx, viewer, stream, product_id, discount);
     if (!tx.exec(select_same_offer, stream.show_id, product_id, discount.code_id, discount.percent,
                discount.minutes)
             .empty())

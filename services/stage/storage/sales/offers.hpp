@@ -46,7 +46,7 @@ promo_code_state offer_code_state(db::transaction& tx, const base::uuid& show_id
 // Replaces the card, and does nothing if it is the same. The caller has locked the stream. billing creates a new code
 // after the commit. Throws `request_error` naming "product_id" for a product that the course's seller does not sell
 // now, and as authorize_discount().
-void show_offer(db::transaction& tx, const site::visitor& who, const site::actor& by, const stream& stream,
+void show_offer(db::transaction& tx, const site::visitor& viewer, const site::actor& by, const stream& stream,
     const base::uuid& product_id, const offer_discount& discount);
 // The offer's promo code stays valid until its end.
 void hide_offer(db::transaction& tx, const site::actor& by, const stream& stream);

@@ -91,7 +91,7 @@ void reconcile_tip_products(db::transaction& tx, const texts::catalogue& catalog
 {
     nlohmann::json titles;
     for (const auto* language : {"en", "ru", "uk"})
-        titles[language] = catalog.text(language, texts::say("Tip for the author"));
+        titles[language] = catalog.text(language, texts::msg("Tip for the author"));
     for (const auto& r : tx.exec(upsert_tip_products, titles.dump()))
         publish_listings_changed(tx, db::get<std::int64_t>(r, "course_id"));
 }
@@ -117,10 +117,10 @@ tip_product save_tip_message(db::transaction& tx, const base::uuid& show_id, con
     const auto line = site::validate_form_line(text, "comment", max_message_length);
     auto item = find_tip_product(tx, show_id).value_or(tip_product{});
     if (item.currencies.empty())
-        throw site::validation_error("comment", texts::say("The author is not accepting tips right now."));
+        throw site::validation_error("comment", texts::msg("The author is not accepting tips right now."));
     if (const auto found = load_tip_restrictions(tx, show_id, user_id); found.is_closed || found.is_banned)
         throw site::validation_error(
-            "comment", texts::say("You cannot send a tip because you cannot post in this chat right now."));
+            "comment", texts::msg("You cannot send a tip because you cannot post in this chat right now."));
     tx.exec(insert_tip_message, show_id, user_id, line, is_anonymous);
     return item;
 }

@@ -36,25 +36,26 @@ stream require_stream(db::transaction& tx, const base::uuid& show_id)
     return std::move(*found);
 }
 
-stream stream_for_staff_view(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+stream stream_for_staff_view(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id)
 {
     auto found = require_stream(tx, show_id);
-    const auto may = site::rights_of(who);
-    if (!may.can_view(found.course_id) || (!may.sees_all && !tx.exec(select_former_show, show_id).empty()))
+    const auto rights = site::rights_of(viewer);
+    if (!rights.can_view(found.course_id) ||
+        (!rights.sees_all && !tx.exec(select_former_show, show_id).empty()))
         throw site::not_found("Event not found.");
     return found;
 }
 
-stream stream_for_staff_action(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+stream stream_for_staff_action(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id)
 {
-    auto found = stream_for_staff_view(tx, who, show_id);
-    site::require_can_edit(who, found.course_id);
+    auto found = stream_for_staff_view(tx, viewer, show_id);
+    site::require_can_edit(viewer, found.course_id);
     return found;
 }
 
-stream lock_stream_for_staff(db::transaction& tx, const site::visitor& who, const base::uuid& show_id)
+stream lock_stream_for_staff(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id)
 {
-    stream_for_staff_action(tx, who, show_id);
+    stream_for_staff_action(tx, viewer, show_id);
     return lock_stream(tx, show_id);
 }
 

@@ -23,12 +23,12 @@ std::optional<stream> find_stream(db::transaction& tx, const base::uuid& show_id
 
 // The same for a page; throws `request_error` (not_found).
 stream require_stream(db::transaction& tx, const base::uuid& show_id);
-// For staff pages, using the route's permission. Also throws not_found if `who` may not see the course.
-stream stream_for_staff_view(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
-// The same for an action; also throws `request_error` (forbidden) if `who` has read-only access.
-stream stream_for_staff_action(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+// For staff pages, using the route's permission. Also throws not_found if `viewer` may not see the course.
+stream stream_for_staff_view(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id);
+// The same for an action; also throws `request_error` (forbidden) if `viewer` has read-only access.
+stream stream_for_staff_action(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id);
 // stream_for_staff_action(), and the lock of lock_stream().
-stream lock_stream_for_staff(db::transaction& tx, const site::visitor& who, const base::uuid& show_id);
+stream lock_stream_for_staff(db::transaction& tx, const site::visitor& viewer, const base::uuid& show_id);
 
 // Makes the row of `streams` if it is missing. Other tables refer to that row.
 void ensure_stream_row(db::transaction& tx, const base::uuid& show_id);

@@ -69,19 +69,19 @@ constexpr db::statement delete_old_states{
 
 void notify_signal_loss(db::transaction& tx)
 {
-    using texts::say;
+    using texts::msg;
     for (const auto& row : tx.exec(mark_signal_loss_notified)) {
         const auto show_id = db::get<std::string>(row, "show_id");
         const auto since = db::get<base::time_point>(row, "state_since");
         events::notification_requested notification(events::sender::school(),
             db::get<base::uuid>(row, "user_id"),
             "stream-interrupted/" + show_id + "/" + base::to_iso8601(since),
-            say("Video signal lost: {title}"),
-            say("“{title}” lost its video signal {when}, and viewers are waiting. Start streaming again, "
+            msg("Video signal lost: {title}"),
+            msg("“{title}” lost its video signal {when}, and viewers are waiting. Start streaming again, "
                 "or end the stream in the studio."),
             {{"title", db::get<std::string>(row, "title")}});
         notification.times = {{"when", since}};
-        notification.set_link("/admin/events/" + show_id + "/live", say("Go to studio"));
+        notification.set_link("/admin/events/" + show_id + "/live", msg("Go to studio"));
         notification.course_id = db::get<std::int64_t>(row, "course_id");
         notification.urgent = true;
         notification.until = since + std::chrono::minutes(30);
@@ -134,13 +134,13 @@ streams_snapshot advance_stream_states(db::transaction& tx)
 }
 
 std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
-    const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings,
+    const std::vector<rtmp_publisher>& publishers, std::map<std::string, encoder_timing> timings,
     base::time_point requested_at)
 {
     auto arrivals = nlohmann::json::array();
-    for (const auto& one : seen) {
-        arrivals.push_back(site::json_of(one));
-        arrivals.back().update(site::json_of(timings[one.name]));
+    for (const auto& publisher : publishers) {
+        arrivals.push_back(site::json_of(publisher));
+        arrivals.back().update(site::json_of(timings[publisher.name]));
     }
     std::vector<rtmp_publisher> out;
     for (const auto& row : tx.exec(call_reconcile_with_origin, arrivals.dump(), requested_at))

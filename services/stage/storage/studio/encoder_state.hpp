@@ -54,7 +54,7 @@ streams_snapshot advance_stream_states(db::transaction& tx);
 // `requested_at` is a time before /stat was asked, and `timings` are by stream name. Returns the connections that may not
 // send.
 std::vector<rtmp_publisher> reconcile_with_origin(db::transaction& tx,
-    const std::vector<rtmp_publisher>& seen, std::map<std::string, encoder_timing> timings,
+    const std::vector<rtmp_publisher>& publishers, std::map<std::string, encoder_timing> timings,
     base::time_point requested_at);
 void record_origin_outage(db::transaction& tx);
 // Records a crash if the worker was replaced. Call it before reconcile_with_origin().

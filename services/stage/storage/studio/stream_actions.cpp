@@ -15,7 +15,7 @@
 namespace coursegate::stage {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement update_stream_state{
     "stage.update_stream_state", "update stage.streams set state = $2 where show_id = $1"};
@@ -38,9 +38,9 @@ site::request_error stream_state_error(std::string_view text)
 } // namespace
 
 void audit_stream_action(
-    db::transaction& tx, const site::actor& by, const stream& stream, std::string_view what)
+    db::transaction& tx, const site::actor& by, const stream& stream, std::string_view action)
 {
-    site::write_audit(tx, "stage", by, what, stream.audit_target(), nullptr, {{"event", stream.title}});
+    site::write_audit(tx, "stage", by, action, stream.audit_target(), nullptr, {{"event", stream.title}});
     tx.wake_after_commit(encoders_changed);
 }
 
@@ -61,7 +61,7 @@ void start_stream(db::transaction& tx, const site::actor& by, const stream& stre
     if (stream.state == stream_state::live)
         return;
     if (stream.state != stream_state::rehearsal)
-        throw stream_state_error(say("No video signal. Start streaming in OBS first."));
+        throw stream_state_error(msg("No video signal. Start streaming in OBS first."));
     tx.exec(update_stream_state, stream.show_id, stream_state::live);
     audit_stream_action(tx, by, stream, "stream.start");
 }
@@ -71,7 +71,7 @@ void end_stream(db::transaction& tx, const site::actor& by, const stream& stream
     if (stream.is_over())
         return;
     if (!may_end_stream(stream, base::now()))
-        throw stream_state_error(say("The stream has not started. To call it off, cancel the event."));
+        throw stream_state_error(msg("The stream has not started. To call it off, cancel the event."));
     tx.exec(update_stream_state, stream.show_id, stream_state::ended);
     audit_stream_action(tx, by, stream, "stream.end");
 }
@@ -81,7 +81,7 @@ void reopen_stream(db::transaction& tx, const site::actor& by, const stream& str
     if (!stream.is_over())
         return;
     if (!may_reopen_stream(stream, base::now()))
-        throw stream_state_error(say("This stream cannot be reopened. Create a new event instead."));
+        throw stream_state_error(msg("This stream cannot be reopened. Create a new event instead."));
     tx.exec(update_stream_state, stream.show_id,
         stream.has_begun() ? stream_state::interrupted : stream_state::waiting);
     audit_stream_action(tx, by, stream, "stream.reopen");
@@ -90,7 +90,7 @@ void reopen_stream(db::transaction& tx, const site::actor& by, const stream& str
 void reset_stream_key(db::transaction& tx, const site::actor& by, const stream& stream)
 {
     if (stream.is_over())
-        throw stream_state_error(say("The stream has ended and no longer has a key."));
+        throw stream_state_error(msg("The stream has ended and no longer has a key."));
     tx.exec(update_stream_key, stream.show_id);
     audit_stream_action(tx, by, stream, "stream.reset_key");
 }

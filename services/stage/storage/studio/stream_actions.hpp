@@ -28,9 +28,9 @@ stream_action end_stream;       // the key ends, and the encoder is dropped
 stream_action reopen_stream;    // the stream waits for an encoder again
 stream_action reset_stream_key; // also drops the encoder, which would otherwise reconnect
 
-// Writes the audit row of an action: `what` is "stream.end".
+// Writes the audit row of an action: `action` is "stream.end".
 void audit_stream_action(
-    db::transaction& tx, const site::actor& by, const stream& stream, std::string_view what);
+    db::transaction& tx, const site::actor& by, const stream& stream, std::string_view action);
 
 // The schema `Stream` of openapi.yaml.
 nlohmann::json stream_status_json(db::transaction& tx, const stream& stream);

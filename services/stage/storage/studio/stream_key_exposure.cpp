@@ -50,17 +50,17 @@ void record_key_reader(db::transaction& tx, const base::uuid& show_id, const bas
 
 void reset_keys_of_former_staff(db::transaction& tx)
 {
-    using texts::say;
+    using texts::msg;
     for (const auto& row : tx.exec(update_keys_of_former_staff)) {
         const auto show_id = db::get<std::string>(row, "show_id");
         events::notification_requested notification(events::sender::school(),
             db::get<base::uuid>(row, "user_id"),
             "stream-key/" + show_id + "/" + base::to_iso8601(db::get<base::time_point>(row, "now")),
-            say("New stream key: {title}"),
-            say("Someone who had seen the stream key for “{title}” left the team, so the key was reset. "
+            msg("New stream key: {title}"),
+            msg("Someone who had seen the stream key for “{title}” left the team, so the key was reset. "
                 "Copy the new key from the studio."),
             {{"title", db::get<std::string>(row, "title")}});
-        notification.set_link("/admin/events/" + show_id + "/live", say("Go to studio"));
+        notification.set_link("/admin/events/" + show_id + "/live", msg("Go to studio"));
         notification.course_id = db::get<std::int64_t>(row, "course_id");
         notification.urgent = true;
         outbox::add(tx, "stage", notification);

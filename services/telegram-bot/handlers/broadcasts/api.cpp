@@ -22,8 +22,8 @@ nlohmann::json broadcast_json(const broadcast& broadcast)
     auto outcomes = recipient_counts_json(delivery_counts(broadcast));
     outcomes["failed"] = broadcast.failed_count;
     return {{"broadcast_id", base::to_string(broadcast.id)}, {"course_ids", broadcast.courses},
-        {"audience", to_string(broadcast.to)}, {"subject", broadcast.subject}, {"text", broadcast.text},
-        {"is_offer", broadcast.is_offer}, {"is_automatic", broadcast.is_automatic},
+        {"audience", to_string(broadcast.target_audience)}, {"subject", broadcast.subject},
+        {"text", broadcast.text}, {"is_offer", broadcast.is_offer}, {"is_automatic", broadcast.is_automatic},
         {"state", site::json_of(broadcast.state)}, {"recipient_count", broadcast.recipient_count},
         {"outcomes", outcomes}, {"send_at", site::json_of(broadcast.send_at)},
         {"has_lost_permissions", broadcast.has_lost_permissions},
@@ -31,15 +31,16 @@ nlohmann::json broadcast_json(const broadcast& broadcast)
 }
 
 // A text that is left out is the default, and so is the subject that is left out with it.
-message_content parse_content(
-    site::body_reader& body, const site_context& ctx, audience::kind to, const site::visitor& who)
+message_content parse_content(site::body_reader& body, const site_context& ctx, audience::kind audience_kind,
+    const site::visitor& viewer)
 {
     const auto subject = body.optional_text("subject");
     const auto text = body.optional_text("text");
-    if (!text && !is_automation_trigger(to))
+    if (!text && !is_automation_trigger(audience_kind))
         throw site::request_error(site::error_kind::invalid, site::slug::missing_field,
             "This audience has no message template.", "text");
-    const auto ready = default_message(ctx.bot_ctx.texts, to, who.language.empty() ? "en" : who.language);
+    const auto ready =
+        default_message(ctx.bot_ctx.texts, audience_kind, viewer.language.empty() ? "en" : viewer.language);
     return validate_content({subject.value_or(text ? "" : ready.subject), text.value_or(ready.text)});
 }
 
@@ -50,9 +51,9 @@ struct broadcast_input
     bool is_offer = false;
     std::optional<base::time_point> send_at{};
 
-    broadcast to_broadcast(db::transaction& tx, const site::visitor& who) const
+    broadcast to_broadcast(db::transaction& tx, const site::visitor& viewer) const
     {
-        auto out = resolve_broadcast_target(tx, who, to).draft;
+        auto out = resolve_broadcast_target(tx, viewer, to).draft;
         if (out.courses.empty())
             throw site::not_found("Course not found.", "course_id");
         if (send_at)
@@ -65,18 +66,18 @@ struct broadcast_input
 };
 
 broadcast_input parse_broadcast_input(
-    const site_context& ctx, const http::request& request, const site::visitor& who)
+    const site_context& ctx, const http::request& request, const site::visitor& viewer)
 {
     site::body_reader body(request);
     broadcast_input out;
     if (const auto course_id = body.optional_integer("course_id"))
         out.to.course_id = site::validate_id(*course_id, "course_id");
     out.to.student = body.optional_text("user_id", site::validate_uuid);
-    const auto named = body.optional_text("audience", validate_audience);
-    if (named.has_value() == out.to.student.has_value())
+    const auto requested_audience = body.optional_text("audience", validate_audience);
+    if (requested_audience.has_value() == out.to.student.has_value())
         throw site::invalid("audience", "Specify either audience or user_id.");
-    out.to.to = named.value_or(audience{});
-    out.content = parse_content(body, ctx, out.to.to.who, who);
+    out.to.to = requested_audience.value_or(audience{});
+    out.content = parse_content(body, ctx, out.to.to.segment, viewer);
     out.is_offer = body.optional_flag("is_offer").value_or(false);
     out.send_at = body.optional_text("send_at", site::validate_time);
     body.reject_unread_fields();
@@ -84,29 +85,29 @@ broadcast_input parse_broadcast_input(
 }
 
 async::task<http::response> preview_broadcast_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
-    const auto params = parse_broadcast_input(ctx, request, who);
-    const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        const auto broadcast = params.to_broadcast(tx, who);
+    const auto params = parse_broadcast_input(ctx, request, viewer);
+    const auto result = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
+        const auto broadcast = params.to_broadcast(tx, viewer);
         auto stored = preview_broadcast(tx, broadcast, available_transports(ctx.bot_ctx));
-        stored.example.locale = who.language.empty() ? "en" : who.language;
+        stored.example.locale = viewer.language.empty() ? "en" : viewer.language;
         const auto personalized = personalize_broadcast(ctx.bot_ctx, broadcast, stored.example);
         return nlohmann::json{{"reach", recipient_counts_json(stored.reach)},
             {"without_account", stored.without_account}, {"subject", personalized.heading},
             {"text", personalized.body.plain}};
     });
-    co_return http::response::json(200, found);
+    co_return http::response::json(200, result);
 }
 
 async::task<http::response> send_broadcast_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
-    const auto params = parse_broadcast_input(ctx, request, who);
-    const auto by = who.as_actor(request);
+    const auto params = parse_broadcast_input(ctx, request, viewer);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
-            auto broadcast = params.to_broadcast(tx, who);
+            auto broadcast = params.to_broadcast(tx, viewer);
             broadcast.id = base::new_uuid();
             send_broadcast(tx, ctx.bot_ctx, by, broadcast);
             return site::json_response(202, broadcast_json(find_broadcast(tx, broadcast.id).value()));
@@ -114,30 +115,31 @@ async::task<http::response> send_broadcast_route(
 }
 
 async::task<http::response> list_broadcasts_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     site::query_reader query(request);
     const auto limit = query.limit(50, 200);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    auto all = co_await ctx.bot_ctx.db.read_once([&](db::transaction& tx) {
-        return list_recent_broadcasts(tx, rights_of(who).viewable_courses(), who.user_id, limit + 1, skipped);
+    auto broadcasts = co_await ctx.bot_ctx.db.read_once([&](db::transaction& tx) {
+        return list_recent_broadcasts(
+            tx, rights_of(viewer).viewable_courses(), viewer.user_id, limit + 1, skipped);
     });
     const auto next = [&](const broadcast&) { return std::to_string(skipped + limit); };
     co_return http::response::json(
-        200, site::list_response("broadcasts", std::move(all), limit, broadcast_json, next));
+        200, site::list_response("broadcasts", std::move(broadcasts), limit, broadcast_json, next));
 }
 
 async::task<http::response> get_broadcast_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader query(request);
     const auto limit = query.limit(50, 200);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        auto out = broadcast_json(load_visible_broadcast(tx, who, id));
+    const auto result = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
+        auto out = broadcast_json(load_visible_broadcast(tx, viewer, id));
         const auto shape = [](const recipient_outcome& recipient) {
             return nlohmann::json{{"user_id", site::json_or_null(recipient.user_id)},
                 {"outcome", site::json_of(recipient.outcome)}};
@@ -147,18 +149,18 @@ async::task<http::response> get_broadcast_route(
             "recipients", list_recipient_outcomes(tx, id, skipped, limit + 1), limit, shape, next));
         return out;
     });
-    co_return http::response::json(200, found);
+    co_return http::response::json(200, result);
 }
 
 async::task<http::response> stop_broadcast_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::body_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
-            authorize_and_stop(tx, who, by, id);
+            authorize_and_stop(tx, viewer, by, id);
             return site::json_response(200, broadcast_json(find_broadcast(tx, id).value()));
         });
 }
@@ -166,50 +168,50 @@ async::task<http::response> stop_broadcast_route(
 nlohmann::json automated_message_json(
     db::transaction& tx, const site_context& ctx, const automated_message& automated)
 {
-    const auto found =
+    const auto preview =
         preview_broadcast(tx, as_broadcast(ctx.bot_ctx, automated, "en"), available_transports(ctx.bot_ctx));
-    return {{"occasion", site::json_of(automated.who)}, {"is_enabled", automated.is_enabled},
+    return {{"occasion", site::json_of(automated.trigger)}, {"is_enabled", automated.is_enabled},
         {"subject", site::json_of(automated.subject)}, {"text", site::json_of(automated.text)},
-        {"is_offer", automated.is_offer}, {"reach", recipient_counts_json(found.reach)}};
+        {"is_offer", automated.is_offer}, {"reach", recipient_counts_json(preview.reach)}};
 }
 
 async::task<http::response> automated_messages_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     const auto course_id = site::path_id(request, "course_id");
     site::query_reader(request).reject_unread_fields();
-    const auto found = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        resolve_broadcast_target(tx, who, {{}, course_id}); // checks the permission and the course
+    const auto result = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
+        resolve_broadcast_target(tx, viewer, {{}, course_id}); // checks the permission and the course
         nlohmann::json out;
-        for (const auto occasion : automation_triggers)
+        for (const auto trigger : automation_triggers)
             out["messages"].push_back(
-                automated_message_json(tx, ctx, load_automated_message(tx, course_id, occasion)));
+                automated_message_json(tx, ctx, load_automated_message(tx, course_id, trigger)));
         return out;
     });
-    co_return http::response::json(200, found);
+    co_return http::response::json(200, result);
 }
 
 async::task<http::response> put_automated_message_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     automated_message automated;
     automated.course_id = site::path_id(request, "course_id");
     site::body_reader body(request);
-    automated.who = validate_trigger(body.text("occasion"), "occasion");
+    automated.trigger = validate_trigger(body.text("occasion"), "occasion");
     automated.is_enabled = body.flag("is_enabled");
     automated.is_offer = body.optional_flag("is_offer").value_or(false);
-    automated.changed_by = who.user_id;
-    const auto content = parse_content(body, ctx, automated.who, who);
+    automated.changed_by = viewer.user_id;
+    const auto content = parse_content(body, ctx, automated.trigger, viewer);
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
             resolve_broadcast_target(
-                tx, who, {{}, automated.course_id}); // checks the permission and the course
+                tx, viewer, {{}, automated.course_id}); // checks the permission and the course
             set_automated_message(tx, ctx.bot_ctx, by, automated, content);
             return site::json_response(
                 200, automated_message_json(
-                         tx, ctx, load_automated_message(tx, automated.course_id, automated.who)));
+                         tx, ctx, load_automated_message(tx, automated.course_id, automated.trigger)));
         });
 }
 

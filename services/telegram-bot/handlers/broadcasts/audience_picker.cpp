@@ -13,7 +13,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 struct audience_options
 {
@@ -31,11 +31,11 @@ async::task<response> show_audience_picker(
         audience_options out;
         out.course_title =
             site::find_course_title(site::course_titles(tx, std::vector{course_id}), course_id);
-        std::vector<audience> all(1);
-        for (const auto who : automation_triggers)
-            all.push_back({who, 0});
-        all.push_back({audience::kind::quiet, 7});
-        for (const auto& a : all)
+        std::vector<audience> audiences(1);
+        for (const auto trigger : automation_triggers)
+            audiences.push_back({trigger, 0});
+        audiences.push_back({audience::kind::quiet, 7});
+        for (const auto& a : audiences)
             out.sizes.emplace_back(a, site::count_audience(tx, audience_in_courses(a, {course_id})));
         out.without_account = count_students_without_account(tx, {course_id});
         return out;
@@ -44,15 +44,15 @@ async::task<response> show_audience_picker(
     const auto course = std::to_string(course_id);
     message reply;
     reply.html = "<b>" + escape_truncated(found.course_title, 120) + "</b>\n" +
-                 tr.text(say("Select the recipients. Each student gets the message here or by email."));
+                 tr.text(msg("Select the recipients. Each student gets the message here or by email."));
     for (const auto& [a, size] : found.sizes)
         reply.rows.push_back({callback_button(
             audience_title(tr, a) + ": " + tr.number(size), "cast_to_" + course + "_" + to_string(a))});
-    reply.rows.push_back({callback_button(tr.text(say("Passed a lesson…")), "cast_passed_" + course + "_0")});
+    reply.rows.push_back({callback_button(tr.text(msg("Passed a lesson…")), "cast_passed_" + course + "_0")});
     reply.rows.push_back(
-        {callback_button(tr.text(say("Have not passed a lesson…")), "cast_unpassed_" + course + "_0")});
+        {callback_button(tr.text(msg("Have not passed a lesson…")), "cast_unpassed_" + course + "_0")});
     append_without_account(reply, ctx, tr, found.without_account, {course_id});
-    reply.rows.push_back({callback_button(tr.text(say("Cancel")), "staff_never")});
+    reply.rows.push_back({callback_button(tr.text(msg("Cancel")), "staff_never")});
     co_return response::edit_or_send(update, std::move(reply));
 }
 
@@ -71,53 +71,55 @@ response permission_denied_reply(const update_context& update)
 std::string audience_title(
     const texts::localizer& localizer, const audience& audience, const std::string& lesson)
 {
-    if (audience.who == audience::kind::one)
-        return localizer.text(say("One student"));
-    auto named = audience_in_courses(audience, {});
+    if (audience.segment == audience::kind::one)
+        return localizer.text(msg("One student"));
+    auto course_audience = audience_in_courses(audience, {});
     if (!lesson.empty())
-        named.parts.front().title = truncate_text(lesson, 80);
-    return site::describe_audience(localizer, named);
+        course_audience.parts.front().title = truncate_text(lesson, 80);
+    return site::describe_audience(localizer, course_audience);
 }
 
 std::string audience_title(const texts::localizer& localizer, const broadcast& broadcast)
 {
     return broadcast.filter ? site::describe_audience(localizer, *broadcast.filter)
-                            : audience_title(localizer, broadcast.to);
+                            : audience_title(localizer, broadcast.target_audience);
 }
 
 async::task<response> show_course_picker(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    if (const auto chosen = pressed.number_at(2); chosen != 0)
-        co_return co_await show_audience_picker(ctx, update, chosen);
+    if (const auto selected_course_id = args.number_at(2); selected_course_id != 0)
+        co_return co_await show_audience_picker(ctx, update, selected_course_id);
     const auto rights = staff_permissions(update);
-    auto all = co_await ctx.db.read_once(
+    auto course_choices = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return site::course_titles(tx, rights.editable_courses()); });
-    std::erase_if(
-        all, [&](const site::course_title& c) { return !can_message_students(update, c.course_id); });
-    if (all.size() == 1)
-        co_return co_await show_audience_picker(ctx, update, all.front().course_id);
+    std::erase_if(course_choices,
+        [&](const site::course_title& c) { return !can_message_students(update, c.course_id); });
+    if (course_choices.size() == 1)
+        co_return co_await show_audience_picker(ctx, update, course_choices.front().course_id);
     const auto& tr = update.tr;
     message reply;
-    reply.html = all.empty() ? tr.text(say("You do not have permission to message students in any course."))
-                             : tr.text(say("Select the course whose students you want to message."));
+    reply.html = course_choices.empty()
+                     ? tr.text(msg("You do not have permission to message students in any course."))
+                     : tr.text(msg("Select the course whose students you want to message."));
     // "cast_new_0_<page>"
-    const auto here = paginate(all.size(), pressed.number_at(3));
-    for (auto i = here.from; i < here.to; ++i)
-        reply.rows.push_back({callback_button(
-            truncate_text(all[i].title, 60), "cast_new_" + std::to_string(all[i].course_id))});
-    if (auto pages = page_buttons(here, [](std::int64_t n) { return "cast_new_0_" + std::to_string(n); });
+    const auto current_page = paginate(course_choices.size(), args.number_at(3));
+    for (auto i = current_page.from; i < current_page.to; ++i)
+        reply.rows.push_back({callback_button(truncate_text(course_choices[i].title, 60),
+            "cast_new_" + std::to_string(course_choices[i].course_id))});
+    if (auto pages =
+            page_buttons(current_page, [](std::int64_t n) { return "cast_new_0_" + std::to_string(n); });
         !pages.empty())
         reply.rows.push_back(std::move(pages));
-    reply.rows.push_back({callback_button(tr.text(say("Cancel")), "staff_never")});
+    reply.rows.push_back({callback_button(tr.text(msg("Cancel")), "staff_never")});
     co_return response::edit_or_send(update, std::move(reply));
 }
 
 async::task<response> show_lesson_picker(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    const auto which = pressed.string_at(1);
-    const auto course_id = pressed.number_at(2);
+    const auto action = args.string_at(1);
+    const auto course_id = args.number_at(2);
     if (!can_message_students(update, course_id))
         co_return permission_denied_reply(update);
     auto lessons = co_await ctx.db.transact(
@@ -126,14 +128,14 @@ async::task<response> show_lesson_picker(
 
     const auto& tr = update.tr;
     const auto course = std::to_string(course_id);
-    const auto here = paginate(lessons.size(), pressed.number_at(3) + 1);
+    const auto current_page = paginate(lessons.size(), args.number_at(3) + 1);
     message reply;
-    reply.html = tr.text(say("Select a lesson to filter recipients."));
-    for (auto i = here.from; i < here.to; ++i)
+    reply.html = tr.text(msg("Select a lesson to filter recipients."));
+    for (auto i = current_page.from; i < current_page.to; ++i)
         reply.rows.push_back({callback_button(truncate_text(lessons[i].name(), 60),
-            "cast_to_" + course + "_" + which + "_" + std::to_string(lessons[i].id))});
+            "cast_to_" + course + "_" + action + "_" + std::to_string(lessons[i].id))});
     reply.rows.push_back(
-        pagination_row(tr, here, "cast_" + which + "_" + course + "_", "cast_new_" + course));
+        pagination_row(tr, current_page, "cast_" + action + "_" + course + "_", "cast_new_" + course));
     co_return response::edit_or_send(update, std::move(reply));
 }
 

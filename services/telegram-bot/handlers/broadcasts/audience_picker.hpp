@@ -16,10 +16,10 @@ response permission_denied_reply(const update_context& update);
 
 // "cast_new", or "cast_new_<course>"; leads to "cast_to_<course>_<audience>"
 async::task<response> show_course_picker(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 // "cast_passed_<course>_<page>", "cast_unpassed_…"
 async::task<response> show_lesson_picker(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 
 // "Passed “Loops”", as plain text; `lesson` is the lesson's title, if the audience names a lesson and the title is
 // known.

@@ -30,87 +30,87 @@ nlohmann::json automated_message_section(db::transaction& tx, const bot_context&
     const texts::localizer& localizer, automated_message automated, const rejected_form& sent)
 {
     const auto broadcast = as_broadcast(ctx, automated, localizer.language());
-    const bool was_sent = sent.values.occasion == base::name_of(automated.who);
+    const bool was_sent = sent.values.occasion == base::name_of(automated.trigger);
     auto out =
         site::json_of(was_sent ? sent.values
-                               : automated_message_input{std::string(base::name_of(automated.who)),
+                               : automated_message_input{std::string(base::name_of(automated.trigger)),
                                      broadcast.subject, broadcast.text, broadcast.is_offer ? "on" : ""});
     if (was_sent)
         out["wrong"][sent.error.field] = sent.error.sentence;
-    const auto found = preview_broadcast(tx, broadcast, available_transports(ctx));
-    out["audience"] = audience_title(localizer, broadcast.to);
+    const auto preview = preview_broadcast(tx, broadcast, available_transports(ctx));
+    out["audience"] = audience_title(localizer, broadcast.target_audience);
     out["is_enabled"] = automated.is_enabled;
-    out["reach"] = found.reach.reachable() + found.reach.limited > 0
-                       ? format_recipient_counts(localizer, broadcast.to, found.reach)
+    out["reach"] = preview.reach.reachable() + preview.reach.limited > 0
+                       ? format_recipient_counts(localizer, broadcast.target_audience, preview.reach)
                        : "";
-    out["would_go"] = localizer.plural(texts::say("If enabled, this would be sent to {n} student now."),
-        texts::say("If enabled, this would be sent to {n} students now."), found.reach.reachable());
-    out["reply_to"] = found.example.reply_to;
+    out["would_go"] = localizer.plural(texts::msg("If enabled, this would be sent to {n} student now."),
+        texts::msg("If enabled, this would be sent to {n} students now."), preview.reach.reachable());
+    out["reply_to"] = preview.example.reply_to;
     return out;
 }
 
-async::task<http::response> show_automated_messages(const site_context& ctx, const site::visitor& who,
+async::task<http::response> show_automated_messages(const site_context& ctx, const site::visitor& viewer,
     std::optional<std::int64_t> course_id, const rejected_form& sent)
 {
     const auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) -> nlohmann::json {
         const broadcast_target target{{}, course_id};
-        const auto courses = resolve_broadcast_target(tx, who, target).draft.courses;
+        const auto courses = resolve_broadcast_target(tx, viewer, target).draft.courses;
         if (courses.empty())
             return {{"no_course", true}};
         nlohmann::json out{{"course", courses.front()}, {"lacks_mail", !ctx.bot_ctx.has_mail}};
-        const auto all = site::course_titles(tx, rights_of(who).editable_courses());
-        out["course_title"] = site::find_course_title(all, courses.front());
-        if (all.size() > 1)
-            for (const auto& c : all)
+        const auto titles = site::course_titles(tx, rights_of(viewer).editable_courses());
+        out["course_title"] = site::find_course_title(titles, courses.front());
+        if (titles.size() > 1)
+            for (const auto& c : titles)
                 out["choice"]["courses"].push_back(
                     {{"id", c.course_id}, {"option", c.title}, {"chosen", c.course_id == courses.front()}});
-        out["without_account"] = without_account_json(site::page_translator(ctx.pages, who),
+        out["without_account"] = without_account_json(site::page_translator(ctx.pages, viewer),
             count_students_without_account(tx, {courses.front()}), {courses.front()});
-        for (const auto occasion : automation_triggers) {
-            auto automated = load_automated_message(tx, courses.front(), occasion);
+        for (const auto trigger : automation_triggers) {
+            auto automated = load_automated_message(tx, courses.front(), trigger);
             if (!automated.is_enabled)
-                automated.changed_by = who.user_id;
+                automated.changed_by = viewer.user_id;
             out["messages"].push_back(automated_message_section(
-                tx, ctx.bot_ctx, site::page_translator(ctx.pages, who), automated, sent));
+                tx, ctx.bot_ctx, site::page_translator(ctx.pages, viewer), automated, sent));
         }
         return out;
     });
-    co_return ctx.render("automated_messages", data, who, sent.error.empty() ? 200 : 422);
+    co_return ctx.render("automated_messages", data, viewer, sent.error.empty() ? 200 : 422);
 }
 
 async::task<http::response> automated_messages_page(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     site::query_reader query(request);
     const auto course_id = query.id("course");
     query.reject_unread_fields();
-    const rejected_form none;
-    co_return co_await show_automated_messages(ctx, who, course_id, none);
+    const rejected_form no_rejection;
+    co_return co_await show_automated_messages(ctx, viewer, course_id, no_rejection);
 }
 
 // One transaction. A resent form stores the same again, and finds nobody who is still to be notified.
 async::task<http::response> handle_automation_form(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     auto form = site::submitted_form(request, site::form::signed_in_limits);
     rejected_form sent{site::read_fields<automated_message_input>(form, {"is_offer"}), {}};
     automated_message automated;
     automated.course_id = form.id("course");
-    automated.who = validate_trigger(sent.values.occasion, "occasion");
+    automated.trigger = validate_trigger(sent.values.occasion, "occasion");
     automated.is_enabled = form.text("switch") == "on";
     automated.is_offer = sent.values.is_offer == "on";
-    automated.changed_by = who.user_id;
+    automated.changed_by = viewer.user_id;
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     sent.error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
             resolve_broadcast_target(
-                tx, who, {{}, automated.course_id}); // checks the permission and the course
+                tx, viewer, {{}, automated.course_id}); // checks the permission and the course
             set_automated_message(
                 tx, ctx.bot_ctx, by, automated, validate_content({sent.values.subject, sent.values.text}));
         }));
     if (!sent.error.empty())
-        co_return co_await show_automated_messages(ctx, who, automated.course_id, sent);
+        co_return co_await show_automated_messages(ctx, viewer, automated.course_id, sent);
     co_return http::response::redirect("/admin/automated-messages?course=" +
                                        std::to_string(automated.course_id) + "#" + sent.values.occasion);
 }

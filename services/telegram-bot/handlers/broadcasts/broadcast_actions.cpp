@@ -44,7 +44,7 @@ audience validate_audience(std::string_view name, const std::string& field)
 base::time_point validate_send_time(base::time_point time, const std::string& field)
 {
     if (time <= base::now() || time > base::now() + std::chrono::days(90))
-        throw site::validation_error(field, texts::say("Select a time within the next 90 days."));
+        throw site::validation_error(field, texts::msg("Select a time within the next 90 days."));
     return time;
 }
 
@@ -55,36 +55,36 @@ audience::kind validate_trigger(std::string_view name, const std::string& field)
 }
 
 targeted_draft resolve_broadcast_target(
-    db::transaction& tx, const site::visitor& who, const broadcast_target& target)
+    db::transaction& tx, const site::visitor& viewer, const broadcast_target& target)
 {
-    const auto may = rights_of(who);
-    auto wanted = may.editable_courses();
+    const auto rights = rights_of(viewer);
+    auto course_ids = rights.editable_courses();
     if (target.course_id) {
-        site::require_can_edit(may, *target.course_id, "course_id");
-        wanted = std::vector{*target.course_id};
+        site::require_can_edit(rights, *target.course_id, "course_id");
+        course_ids = std::vector{*target.course_id};
     }
     targeted_draft out;
     auto& broadcast = out.draft;
-    broadcast.to = target.to;
-    broadcast.written_by = who.user_id;
-    const auto titles = site::course_titles(tx, wanted);
+    broadcast.target_audience = target.to;
+    broadcast.written_by = viewer.user_id;
+    const auto titles = site::course_titles(tx, course_ids);
     for (const auto& c : titles)
         broadcast.courses.push_back(c.course_id);
     if (target.course_id && broadcast.courses.empty())
         throw site::request_error(
             site::error_kind::not_found, site::slug::course_not_found, "Course not found.", "course_id");
     if (target.student) {
-        out.reader =
-            find_recipient_profile(tx, *target.student, broadcast.courses, who.user_id, may.changes_all);
-        if (!out.reader)
+        out.profile = find_recipient_profile(
+            tx, *target.student, broadcast.courses, viewer.user_id, rights.changes_all);
+        if (!out.profile)
             throw site::not_found("Student not found.", "user_id");
-        broadcast.to = {audience::kind::one, 0};
+        broadcast.target_audience = {audience::kind::one, 0};
         broadcast.student = target.student;
-        broadcast.courses = {out.reader->course_id};
+        broadcast.courses = {out.profile->course_id};
     }
     else if (!broadcast.courses.empty()) {
-        broadcast.filter = site::require_audience(tx, who,
-            {site::parse_audience_terms(to_string(broadcast.to), "audience"), target.course_id},
+        broadcast.filter = site::require_audience(tx, viewer,
+            {site::parse_audience_terms(to_string(broadcast.target_audience), "audience"), target.course_id},
             site::audience_use::message);
         std::erase_if(broadcast.courses,
             [&](auto c) { return !std::ranges::binary_search(broadcast.filter->courses(), c); });
@@ -102,37 +102,37 @@ void send_broadcast(db::transaction& tx, const bot_context& ctx, const site::act
         snapshot_recipients(tx, broadcast, available_transports(ctx));
 }
 
-broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& who, const base::uuid& id)
+broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& viewer, const base::uuid& id)
 {
-    const auto may = rights_of(who);
+    const auto rights = rights_of(viewer);
     const auto found = find_broadcast(tx, id);
     if (!found || found->state == broadcast_state::draft ||
-        !std::ranges::all_of(found->courses, [&](auto c) { return may.can_view(c); }) ||
-        !(may.sees_all || has_rights_for_broadcast(tx, who.user_id, id)))
+        !std::ranges::all_of(found->courses, [&](auto c) { return rights.can_view(c); }) ||
+        !(rights.sees_all || has_rights_for_broadcast(tx, viewer.user_id, id)))
         throw site::not_found("Broadcast not found.", "id");
     return *found;
 }
 
-bool can_stop_broadcast(const site::staff_rights& may, const broadcast& broadcast)
+bool can_stop_broadcast(const site::staff_rights& rights, const broadcast& broadcast)
 {
-    return std::ranges::all_of(broadcast.courses, [&](auto c) { return may.can_edit(c); });
+    return std::ranges::all_of(broadcast.courses, [&](auto c) { return rights.can_edit(c); });
 }
 
 void authorize_and_stop(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& id)
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, const base::uuid& id)
 {
-    const auto broadcast = load_visible_broadcast(tx, who, id);
+    const auto broadcast = load_visible_broadcast(tx, viewer, id);
     for (const auto course_id : broadcast.courses)
-        site::require_can_edit(rights_of(who), course_id, "id");
+        site::require_can_edit(rights_of(viewer), course_id, "id");
     stop_broadcast(tx, by, broadcast);
 }
 
 broadcast as_broadcast(const bot_context& ctx, const automated_message& automated, std::string_view language)
 {
-    const auto ready = default_message(ctx.texts, automated.who, language);
+    const auto ready = default_message(ctx.texts, automated.trigger, language);
     broadcast out;
     out.courses = {automated.course_id};
-    out.to = {automated.who, 0};
+    out.target_audience = {automated.trigger, 0};
     out.subject = automated.subject.value_or(ready.subject);
     out.text = automated.text.value_or(ready.text);
     out.is_offer = automated.is_offer;
@@ -144,7 +144,7 @@ broadcast as_broadcast(const bot_context& ctx, const automated_message& automate
 void set_automated_message(db::transaction& tx, const bot_context& ctx, const site::actor& by,
     automated_message automated, const message_content& content)
 {
-    const auto ready = default_message(ctx.texts, automated.who, "en");
+    const auto ready = default_message(ctx.texts, automated.trigger, "en");
     const auto in_english = translate_default_text(ctx.texts, content, "en");
     automated.subject = in_english.subject == ready.subject ? std::nullopt : std::optional(content.subject);
     automated.text = in_english.text == ready.text ? std::nullopt : std::optional(content.text);
@@ -161,7 +161,7 @@ async::task<void> send_automated_messages(bot_context& ctx)
         if (!due)
             co_return;
         co_await ctx.db.transact([&](db::transaction& tx) {
-            if (const auto a = load_automated_message(tx, due->course_id, due->who); a.is_enabled)
+            if (const auto a = load_automated_message(tx, due->course_id, due->trigger); a.is_enabled)
                 send_to_due_recipients(tx, ctx, a);
         });
     }

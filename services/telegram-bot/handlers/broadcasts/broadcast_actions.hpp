@@ -29,24 +29,24 @@ audience::kind validate_trigger(std::string_view name, const std::string& field)
 struct targeted_draft
 {
     broadcast draft; // without content; no courses: the person has none
-    std::optional<recipient_profile> reader{};
+    std::optional<recipient_profile> profile{};
 };
-// Throws site::request_error for a course that `who` may not write in, and the same not_found for a student whom `who`
+// Throws site::request_error for a course that `viewer` may not write in, and the same not_found for a student whom `viewer`
 // does not see as for an id that nobody has. The fields are named "course_id" and "user_id".
 targeted_draft resolve_broadcast_target(
-    db::transaction& tx, const site::visitor& who, const broadcast_target& target);
+    db::transaction& tx, const site::visitor& viewer, const broadcast_target& target);
 
 // Stores `broadcast` with its recipients and wakes the broadcaster. Changes nothing if `broadcast.id` was sent before. A crash before
 // COMMIT sends nothing; after it, any instance delivers the messages (broadcaster.hpp). The recipients of a scheduled
 // broadcast are chosen when it is due.
 void send_broadcast(db::transaction& tx, const bot_context& ctx, const site::actor& by, broadcast broadcast);
 
-// A sent or scheduled broadcast, whose courses and audience `who` may see. Throws site::request_error (not_found).
-broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& who, const base::uuid& id);
-bool can_stop_broadcast(const site::staff_rights& may, const broadcast& broadcast);
+// A sent or scheduled broadcast, whose courses and audience `viewer` may see. Throws site::request_error (not_found).
+broadcast load_visible_broadcast(db::transaction& tx, const site::visitor& viewer, const base::uuid& id);
+bool can_stop_broadcast(const site::staff_rights& rights, const broadcast& broadcast);
 // Throws site::request_error (not_found, forbidden).
 void authorize_and_stop(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, const base::uuid& id);
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, const base::uuid& id);
 
 // The broadcast that `automated` would send now, with its default content in `language`.
 broadcast as_broadcast(const bot_context& ctx, const automated_message& automated, std::string_view language);

@@ -38,11 +38,11 @@ std::optional<base::time_point> recipient_quiet_until(const recipient& recipient
 
 // Adds the messages to the send queue and to the mail queue. Returns how many may go out now.
 int enqueue_batch(db::transaction& tx, const bot_context& ctx, const broadcast& broadcast,
-    const std::vector<recipient>& all)
+    const std::vector<recipient>& recipients)
 {
     int ready = 0;
     std::vector<new_message> messages;
-    for (const auto& recipient : all) {
+    for (const auto& recipient : recipients) {
         const auto not_before = recipient_quiet_until(recipient);
         ready += not_before ? 0 : 1;
         if (recipient.email_id) {
@@ -85,7 +85,7 @@ struct broadcaster::impl
     struct step
     {
         bool is_leader = true;
-        bool is_over = false;
+        bool is_finished = false;
         int settled = 0;
         int ready = 0;       // can go out now, including those just added
         bool sleeps = false; // all remaining messages wait for quiet hours to end
@@ -108,16 +108,16 @@ struct broadcaster::impl
             snapshot_recipients(tx, *found, available_transports(ctx, found->bot));
         auto broadcast = lock_active_broadcast(tx, id);
         if (!found || !broadcast) {
-            out.is_over = true;
+            out.is_finished = true;
             return out;
         }
         const auto before = std::pair(found->state, found->processed_count());
         const auto by = available_transports(ctx, broadcast->bot);
         if (broadcast->state == broadcast_state::stopping)
             cancel_queued_messages(tx, *broadcast);
-        const auto there = collect_broadcast_outcomes(tx, *broadcast);
-        out.ready = there.ready + enqueue_batch(tx, ctx, *broadcast,
-                                      assign_recipient_transports(tx, *broadcast, there.blocked, by, "gone"));
+        const auto queue = collect_broadcast_outcomes(tx, *broadcast);
+        out.ready = queue.ready + enqueue_batch(tx, ctx, *broadcast,
+                                      assign_recipient_transports(tx, *broadcast, queue.blocked, by, "gone"));
         out.settled = broadcast->sent_count + broadcast->bot_blocked_count +
                       broadcast->failed_count; // skipped recipients do not count toward the rate
         std::vector<std::int64_t> next;
@@ -127,20 +127,20 @@ struct broadcaster::impl
                 next.push_back(++broadcast->queued_count);
         out.ready += enqueue_batch(
             tx, ctx, *broadcast, assign_recipient_transports(tx, *broadcast, next, by, "declined"));
-        if (broadcast->state == broadcast_state::sending && there.waiting > 0 && out.ready == 0)
+        if (broadcast->state == broadcast_state::sending && queue.waiting > 0 && out.ready == 0)
             withdraw_unwanted_messages(tx, *broadcast, by);
-        if (broadcast->state == broadcast_state::stopping && there.waiting == 0)
+        if (broadcast->state == broadcast_state::stopping && queue.waiting == 0)
             broadcast->state = broadcast_state::stopped;
         else if (broadcast->state == broadcast_state::sending &&
                  broadcast->processed_count() >= broadcast->recipient_count)
             broadcast->state = broadcast_state::done;
-        out.is_over = !broadcast->is_in_progress();
+        out.is_finished = !broadcast->is_in_progress();
         save_broadcast(tx, *broadcast);
         const auto now = std::pair(broadcast->state, broadcast->processed_count());
-        const auto known = reported.find(id);
-        if ((known == reported.end() || known->second != now) && report_progress(tx, *broadcast))
+        const auto last_report = reported.find(id);
+        if ((last_report == reported.end() || last_report->second != now) && report_progress(tx, *broadcast))
             out.reported = now;
-        out.sleeps = before == now && !out.is_over && out.ready == 0 &&
+        out.sleeps = before == now && !out.is_finished && out.ready == 0 &&
                      broadcast->queued_count >= broadcast->recipient_count;
         return out;
     }
@@ -191,25 +191,25 @@ struct broadcaster::impl
         if (!is_leader)
             co_return idle_interval;
         std::chrono::milliseconds next = idle_interval;
-        std::erase_if(asleep, [](const auto& one) { return one.second <= steady::now(); });
+        std::erase_if(sleeping_until, [](const auto& entry) { return entry.second <= steady::now(); });
         for (const auto& id : ids) {
-            if (asleep.contains(id))
+            if (sleeping_until.contains(id))
                 continue;
-            const auto done = co_await advance_broadcast(id);
-            if (!done.is_leader)
+            const auto result = co_await advance_broadcast(id);
+            if (!result.is_leader)
                 co_return idle_interval;
             auto& pace = batch_sizers[id];
-            pace.record_progress(steady::now(), done.settled);
-            if (done.reported)
-                reported[id] = *done.reported;
-            if (done.sleeps)
-                asleep[id] = steady::now() + sleep_interval;
-            else if (done.is_over) {
+            pace.record_progress(steady::now(), result.settled);
+            if (result.reported)
+                reported[id] = *result.reported;
+            if (result.sleeps)
+                sleeping_until[id] = steady::now() + sleep_interval;
+            else if (result.is_finished) {
                 batch_sizers.erase(id);
                 reported.erase(id);
             }
             else
-                next = std::min(next, pace.next_poll_delay(steady::now(), done.ready));
+                next = std::min(next, pace.next_poll_delay(steady::now(), result.ready));
         }
         co_return next;
     }
@@ -235,9 +235,9 @@ struct broadcaster::impl
     {
         if (steady::now() < next_cleanup)
             co_return;
-        const bool more =
+        const bool has_more =
             co_await ctx.db.transact([](db::transaction& tx) { return purge_old_recipients(tx); });
-        if (!more)
+        if (!has_more)
             next_cleanup = steady::now() + cleanup_interval;
     }
 
@@ -246,7 +246,7 @@ struct broadcaster::impl
     const std::string holder = base::to_string(base::new_uuid());
     std::optional<db::lease> is_leader{};
     std::map<base::uuid, batch_sizer> batch_sizers;
-    std::map<base::uuid, steady::time_point> asleep; // skipped until then
+    std::map<base::uuid, steady::time_point> sleeping_until; // skipped until then
     // The state and the settled count last reported to each author.
     std::map<base::uuid, std::pair<broadcast_state, int>> reported;
     steady::time_point next_cleanup{};
@@ -267,9 +267,9 @@ async::task<void> broadcaster::stop()
 {
     co_await impl_->loop.stop();
     if (const auto l = std::exchange(impl_->is_leader, std::nullopt)) {
-        auto give_back = [&l](db::transaction& tx) { db::release_lease(tx, *l); };
+        auto release = [&l](db::transaction& tx) { db::release_lease(tx, *l); };
         try {
-            co_await impl_->ctx.db.transact(give_back);
+            co_await impl_->ctx.db.transact(release);
         }
         catch (const base::dependency_down&) {
             log::info("could not release broadcast lease; it will expire");

@@ -56,16 +56,16 @@ std::string content_digest(const broadcast& broadcast)
 }
 
 nlohmann::json audience_chips(
-    const texts::localizer& localizer, const compose_form& submitted, const audience& chosen)
+    const texts::localizer& localizer, const compose_form& submitted, const audience& selected)
 {
-    std::vector<audience> all{{}, {audience::kind::filtered, 0, "contacts"}};
-    for (const auto who : automation_triggers)
-        all.push_back({who, 0});
+    std::vector<audience> audiences{{}, {audience::kind::filtered, 0, "contacts"}};
+    for (const auto trigger : automation_triggers)
+        audiences.push_back({trigger, 0});
     auto out = nlohmann::json::array();
-    if (std::ranges::find(all, chosen) == all.end())
+    if (std::ranges::find(audiences, selected) == audiences.end())
         return out; // the author comes from a list, which has chosen
-    for (const auto& a : all)
-        out.push_back({{"chip", audience_title(localizer, a)}, {"chosen", a == chosen},
+    for (const auto& a : audiences)
+        out.push_back({{"chip", audience_title(localizer, a)}, {"chosen", a == selected},
             {"path", "/admin/new-message?audience=" + to_string(a) +
                          "&course=" + base::percent_encode(submitted.course)}});
     return out;
@@ -91,90 +91,91 @@ struct form_state
     std::string time_error{};
 };
 
-nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, const site::visitor& who,
+nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, const site::visitor& viewer,
     compose_form submitted, form_state state)
 {
-    const site::page_translator tr(ctx.pages, who);
-    auto [broadcast, reader] = resolve_broadcast_target(tx, who, parse_target(submitted));
+    const site::page_translator tr(ctx.pages, viewer);
+    auto [broadcast, profile] = resolve_broadcast_target(tx, viewer, parse_target(submitted));
     if (broadcast.courses.empty())
         return {{"no_course", true}};
-    const auto occasion = reader ? validate_audience(reader->need, "student").who : broadcast.to.who;
+    const auto trigger =
+        profile ? validate_audience(profile->need, "student").segment : broadcast.target_audience.segment;
     if (state.is_new) {
-        auto ready = default_message(ctx.bot_ctx.texts, occasion, tr.language());
+        auto ready = default_message(ctx.bot_ctx.texts, trigger, tr.language());
         submitted.subject = std::move(ready.subject);
         submitted.text = std::move(ready.text);
     }
     auto data = site::json_of(submitted);
     try {
-        if (!state.is_new || is_automation_trigger(occasion))
+        if (!state.is_new || is_automation_trigger(trigger))
             validate_and_set_content(broadcast, submitted);
     }
-    catch (const site::request_error& no) {
-        data["wrong"][no.field()] = site::form_error_text(ctx.pages, tr.language(), no);
+    catch (const site::request_error& error) {
+        data["wrong"][error.field()] = site::form_error_text(ctx.pages, tr.language(), error);
     }
-    const auto found = preview_broadcast(tx, broadcast, available_transports(ctx.bot_ctx));
+    const auto preview = preview_broadcast(tx, broadcast, available_transports(ctx.bot_ctx));
     if (!broadcast.text.empty())
-        data["preview"] = preview_json(ctx.bot_ctx, tr, broadcast, found.example);
-    if (const auto reachable = found.reach.reachable(); !broadcast.text.empty() && reachable > 0)
+        data["preview"] = preview_json(ctx.bot_ctx, tr, broadcast, preview.example);
+    if (const auto reachable = preview.reach.reachable(); !broadcast.text.empty() && reachable > 0)
         data["send"] =
-            broadcast.to.who == audience::kind::filtered
+            broadcast.target_audience.segment == audience::kind::filtered
                 ? tr.plural(
-                      texts::say("Send to {n} recipient"), texts::say("Send to {n} recipients"), reachable)
-                : tr.plural(texts::say("Send to {n} student"), texts::say("Send to {n} students"), reachable);
+                      texts::msg("Send to {n} recipient"), texts::msg("Send to {n} recipients"), reachable)
+                : tr.plural(texts::msg("Send to {n} student"), texts::msg("Send to {n} students"), reachable);
     const bool has_schedule =
         !broadcast.text.empty() || !submitted.time_zone.empty(); // a rejected form keeps its time
     data["has_schedule"] = has_schedule;
     if (submitted.time_zone.empty())
-        submitted.time_zone = who.time_zone;
+        submitted.time_zone = viewer.time_zone;
     if (has_schedule)
         data.update(site::time_choices(tr, submitted.time()));
     if (!state.time_error.empty())
         data["wrong"]["send_at"] = state.time_error;
     data["is_scheduling"] = !submitted.send_at.empty() || !state.time_error.empty();
     data["has_changed"] = state.has_changed;
-    data["reach"] = format_recipient_counts(tr, broadcast.to, found.reach);
-    data["without_account"] = without_account_json(tr, found.without_account, broadcast.courses);
+    data["reach"] = format_recipient_counts(tr, broadcast.target_audience, preview.reach);
+    data["without_account"] = without_account_json(tr, preview.without_account, broadcast.courses);
     data["lacks_mail"] = !ctx.bot_ctx.has_mail;
-    data["has_unreachable"] = found.reach.unreachable > 0 && ctx.bot_ctx.has_mail;
-    data["has_limited"] = found.reach.limited > 0;
+    data["has_unreachable"] = preview.reach.unreachable > 0 && ctx.bot_ctx.has_mail;
+    data["has_limited"] = preview.reach.limited > 0;
     data["daily_limit"] = daily_cold_message_limit;
-    if (found.reach.notified_before > 0)
+    if (preview.reach.notified_before > 0)
         data["notified_before"] =
-            tr.plural(texts::say("{n} of them has already received a message about this."),
-                texts::say("{n} of them have already received a message about this."),
-                found.reach.notified_before);
-    data["reply_to"] = found.example.reply_to;
+            tr.plural(texts::msg("{n} of them has already received a message about this."),
+                texts::msg("{n} of them have already received a message about this."),
+                preview.reach.notified_before);
+    data["reply_to"] = preview.example.reply_to;
     data["course_title"] = broadcast.course_title;
     data["once"] = base::to_string(base::new_uuid());
-    if (reader) {
+    if (profile) {
         data["reader"] = {
-            {"path", "/admin/students/" + base::to_string(*broadcast.student)}, {"person", reader->name}};
+            {"path", "/admin/students/" + base::to_string(*broadcast.student)}, {"person", profile->name}};
         return data;
     }
-    data["chips"] = audience_chips(tr, submitted, broadcast.to);
+    data["chips"] = audience_chips(tr, submitted, broadcast.target_audience);
     data["has_chips"] = !data["chips"].empty();
     data["audience_title"] = audience_title(tr, broadcast);
     data["list_path"] =
         "/admin/students?" +
-        site::to_query_string({site::parse_audience_terms(to_string(broadcast.to), "audience"),
+        site::to_query_string({site::parse_audience_terms(to_string(broadcast.target_audience), "audience"),
             parse_target(submitted).course_id});
-    if (const auto all = site::course_titles(tx, rights_of(who).editable_courses()); all.size() > 1)
-        for (const auto& c : all)
+    if (const auto titles = site::course_titles(tx, rights_of(viewer).editable_courses()); titles.size() > 1)
+        for (const auto& c : titles)
             data["choice"]["courses"].push_back({{"id", c.course_id}, {"option", c.title},
                 {"chosen", std::to_string(c.course_id) == submitted.course}});
     return data;
 }
 
 async::task<http::response> render_compose_form(
-    const site_context& ctx, const site::visitor& who, compose_form submitted, form_state state)
+    const site_context& ctx, const site::visitor& viewer, compose_form submitted, form_state state)
 {
     const auto data = co_await ctx.bot_ctx.db.snapshot(
-        [&](db::transaction& tx) { return compose_form_data(tx, ctx, who, submitted, state); });
-    co_return ctx.render("compose", data, who, data.contains("wrong") ? 422 : 200);
+        [&](db::transaction& tx) { return compose_form_data(tx, ctx, viewer, submitted, state); });
+    co_return ctx.render("compose", data, viewer, data.contains("wrong") ? 422 : 200);
 }
 
 async::task<http::response> compose_page(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     site::query_reader query(request);
     compose_form submitted;
@@ -183,12 +184,12 @@ async::task<http::response> compose_page(
     submitted.student = query.text("student").value_or("");
     query.reject_unread_fields();
     const form_state state{true, false};
-    co_return co_await render_compose_form(ctx, who, submitted, state);
+    co_return co_await render_compose_form(ctx, viewer, submitted, state);
 }
 
 // The field "once" is the broadcast's id, so a form that is sent twice, also after a crash, leads to the same broadcast.
 async::task<http::response> handle_compose_form(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     auto form = site::submitted_form(request, site::form::signed_in_limits);
     const auto submitted =
@@ -200,11 +201,11 @@ async::task<http::response> handle_compose_form(
     form.reject_unread_fields();
     form_state state;
     if (!previewed)
-        co_return co_await render_compose_form(ctx, who, submitted, state);
-    const auto by = who.as_actor(request);
+        co_return co_await render_compose_form(ctx, viewer, submitted, state);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await site::catch_form_error(ctx.pages, who, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
-            auto broadcast = resolve_broadcast_target(tx, who, parse_target(submitted)).draft;
+        co_await site::catch_form_error(ctx.pages, viewer, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
+            auto broadcast = resolve_broadcast_target(tx, viewer, parse_target(submitted)).draft;
             validate_and_set_content(broadcast, submitted);
             broadcast.id = id;
             state.has_changed = content_digest(broadcast) != *previewed;
@@ -215,13 +216,13 @@ async::task<http::response> handle_compose_form(
                     validate_send_time(site::validate_time_input(submitted.time(), "send_at"), "send_at");
             else if (!submitted.send_at.empty())
                 throw site::validation_error(
-                    "send_at", texts::say("Select “Schedule”, or clear the time to send the message now."));
+                    "send_at", texts::msg("Select “Schedule”, or clear the time to send the message now."));
             send_broadcast(tx, ctx.bot_ctx, by, std::move(broadcast));
         }));
     if (error.field == "send_at")
         state.time_error = error.sentence;
     if (!error.empty() || state.has_changed)
-        co_return co_await render_compose_form(ctx, who, submitted, state);
+        co_return co_await render_compose_form(ctx, viewer, submitted, state);
     co_return http::response::redirect("/admin/messages/" + base::to_string(id));
 }
 

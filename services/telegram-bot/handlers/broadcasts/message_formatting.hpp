@@ -11,7 +11,7 @@
 
 namespace coursegate::telegram_bot {
 
-// A message filled in for one recipient, in `r.locale`. The strings are plain text.
+// A message filled in for one recipient, in `recipient.locale`. The strings are plain text.
 struct personalized_message
 {
     std::string heading; // the course and the subject
@@ -29,12 +29,12 @@ message_content to_email(const bot_context& ctx, const broadcast& broadcast, con
 
 // "22 students: 9 via Telegram, 12 by email, 1 unreachable"
 std::string format_recipient_counts(
-    const texts::localizer& localizer, const audience& to, const recipient_counts& counts);
+    const texts::localizer& localizer, const audience& target_audience, const recipient_counts& counts);
 // Say that `people` students of these courses have no account, and lead to the invitation in Contacts. The JSON is the data
 // of the partial `without_account`, and is null for nobody.
 nlohmann::json without_account_json(
     const texts::localizer& tr, int people, const std::vector<std::int64_t>& courses);
-void append_without_account(message& to, const bot_context& ctx, const texts::localizer& tr, int people,
+void append_without_account(message& out, const bot_context& ctx, const texts::localizer& tr, int people,
     const std::vector<std::int64_t>& courses);
 // The outcomes of a broadcast so far, as counts and as text in the same format.
 recipient_counts delivery_counts(const broadcast& broadcast);

@@ -19,10 +19,10 @@ struct site_context
 
     // Renders templates/<page>.html as a page of the admin area.
     http::response render(
-        std::string_view page, nlohmann::json data, const site::visitor& who, int status = 200) const
+        std::string_view page, nlohmann::json data, const site::visitor& viewer, int status = 200) const
     {
         data["wide"] = true;
-        return site::to_response(pages.render_content(page, data, reader_of(who)), status);
+        return site::to_response(pages.render_content(page, data, reader_of(viewer)), status);
     }
 };
 

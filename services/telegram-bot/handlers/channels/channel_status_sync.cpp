@@ -17,55 +17,57 @@ std::string_view channel_change_text(channel_change_kind change)
 {
     switch (change) {
     case channel_change_kind::connected:
-        return texts::say("“{channel}” is connected to the course “{course}”.");
+        return texts::msg("“{channel}” is connected to the course “{course}”.");
     case channel_change_kind::choose:
-        return texts::say("I am now an administrator of “{channel}”. Select its course on the site.");
+        return texts::msg("I am now an administrator of “{channel}”. Select its course on the site.");
     case channel_change_kind::back:
-        return texts::say("I am an administrator of “{channel}” again.");
+        return texts::msg("I am an administrator of “{channel}” again.");
     case channel_change_kind::other_bot:
         break;
     }
-    return texts::say(
+    return texts::msg(
         "“{channel}” is already managed by another bot from this school. To switch bots, remove "
         "both, then add me again.");
 }
 
 message channel_status_message(const bot_context& ctx, const texts::localizer& localizer,
-    const update& update, const channel_change& news)
+    const update& update, const channel_change& change)
 {
     const texts::values names{{"channel", truncate_text(update.chat.title, max_title_length)},
-        {"course", truncate_text(news.course_title, max_title_length)}};
-    message out{translate_html(localizer, channel_change_text(news.what), names)};
-    if (news.what == channel_change_kind::other_bot)
+        {"course", truncate_text(change.course_title, max_title_length)}};
+    message out{translate_html(localizer, channel_change_text(change.kind), names)};
+    if (change.kind == channel_change_kind::other_bot)
         return out;
     if (!update.member.can_post ||
         (update.chat.username.empty() && !(update.member.can_invite && update.member.can_restrict)))
         out.html +=
             "\n\n" +
             translate_html(localizer,
-                texts::say(
+                texts::msg(
                     "I am missing some permissions there. See the channel page for the ones to enable."));
     if (!ctx.site.empty())
-        out.rows.push_back({site_page_button(ctx, "/admin/channels/" + base::to_string(news.channel_id),
-            localizer.text(texts::say("Set up channel")))});
+        out.rows.push_back({site_page_button(ctx, "/admin/channels/" + base::to_string(change.channel_id),
+            localizer.text(texts::msg("Set up channel")))});
     return out;
 }
 
 void save_bot_status(db::transaction& tx, const bot_context& ctx, const bot& app, const update& update)
 {
     std::vector<std::string> names;
-    for (const auto& one : ctx.bots)
-        names.push_back(one.name);
-    const auto news = record_bot_membership(tx, app, names, update);
-    if (!news)
+    for (const auto& configured_bot : ctx.bots)
+        names.push_back(configured_bot.name);
+    const auto change = record_bot_membership(tx, app, names, update);
+    if (!change)
         return;
-    const auto reach = bots_reaching_user(tx, names, update.from.id);
+    const auto reachable_bots = bots_reaching_user(tx, names, update.from.id);
     new_message outgoing;
-    outgoing.bot = reach.empty() || std::ranges::count(reach, app.name) > 0 ? app.name : reach.front();
+    outgoing.bot = reachable_bots.empty() || std::ranges::count(reachable_bots, app.name) > 0
+                       ? app.name
+                       : reachable_bots.front();
     outgoing.chat_id = update.from.id;
     outgoing.key = "channel/" + app.name + "/" + std::to_string(update.id);
     outgoing.content = channel_status_message(
-        ctx, texts::localizer(ctx.texts, load_subscriber(tx, news->user_id).locale), update, *news);
+        ctx, texts::localizer(ctx.texts, load_subscriber(tx, change->user_id).locale), update, *change);
     telegram_bot::enqueue_messages(tx, {outgoing});
 }
 
@@ -89,20 +91,20 @@ async::task<bool> refresh_channel_status(
     const bool has_bot = std::ranges::count(ctx.bots, check.bot, &bot::name) > 0;
     if (!has_bot) // another instance may have its token
         co_return false;
-    nlohmann::json asked{{"chat_id", check.chat_id}};
-    const auto chat = co_await telegram.call(check.bot, "getChat", asked.dump());
-    asked["user_id"] = telegram.bot_id(check.bot);
-    const auto member = co_await telegram.call(check.bot, "getChatMember", asked.dump());
+    nlohmann::json parameters{{"chat_id", check.chat_id}};
+    const auto chat = co_await telegram.call(check.bot, "getChat", parameters.dump());
+    parameters["user_id"] = telegram.bot_id(check.bot);
+    const auto member = co_await telegram.call(check.bot, "getChatMember", parameters.dump());
     if (!chat || !member)
         co_return false;
-    const bool is_out = chat->status == 403 || chat->description.ends_with("chat not found");
-    if (!is_out && !(chat->ok && member->ok))
+    const bool is_bot_removed = chat->status == 403 || chat->description.ends_with("chat not found");
+    if (!is_bot_removed && !(chat->ok && member->ok))
         co_return false;
-    const auto found = is_out ? update{} : parse_chat_status(chat->body, member->body);
+    const auto chat_status = is_bot_removed ? update{} : parse_chat_status(chat->body, member->body);
     co_await ctx.db.transact([&](db::transaction& tx) {
-        finish_channel_check(tx, check, found.member);
-        if (!is_out)
-            update_channel_info(tx, check.chat_id, found.chat);
+        finish_channel_check(tx, check, chat_status.member);
+        if (!is_bot_removed)
+            update_channel_info(tx, check.chat_id, chat_status.chat);
     });
     co_return true;
 }

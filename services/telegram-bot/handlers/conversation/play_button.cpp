@@ -8,7 +8,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 bool is_included_in_order(
     const courses::student_course& course, const courses::visible_lesson& lesson, const std::string& order_id)
@@ -16,7 +16,7 @@ bool is_included_in_order(
     return std::ranges::any_of(course.entitlements, [&](const courses::entitlement& entitlement) {
         return entitlement.source == order_id &&
                (entitlement.lesson_id == 0 || entitlement.lesson_id == lesson.trail.lesson.id) &&
-               (!entitlement.follows_unlock_rules || lesson.seen != courses::display_state::locked);
+               (!entitlement.follows_unlock_rules || lesson.state != courses::display_state::locked);
     });
 }
 
@@ -40,7 +40,7 @@ button play_button(const bot_context& ctx, std::int64_t course_id, std::int64_t 
 
 button all_videos_button(const bot_context& ctx, const texts::localizer& tr)
 {
-    auto text = tr.text(say("All my videos"));
+    auto text = tr.text(msg("All my videos"));
     if (ctx.has_mini_app)
         return {std::move(text), button::kind::web_app, ctx.site + "/app"};
     if (!ctx.site.empty())
@@ -71,7 +71,7 @@ std::optional<button> first_play_button(db::transaction& tx, const bot_context& 
     const auto in_courses = std::ranges::count_if(view.courses, [&](const courses::student_course& course) {
         return course.syllabus->index_by_lesson.contains(chosen.lesson_id);
     });
-    return play_button(ctx, chosen.course_id, chosen.lesson_id, in_courses > 1, "▶️ " + tr.text(say("Watch")));
+    return play_button(ctx, chosen.course_id, chosen.lesson_id, in_courses > 1, "▶️ " + tr.text(msg("Watch")));
 }
 
 } // namespace coursegate::telegram_bot

@@ -31,7 +31,7 @@ inline button site_page_button(
         return {std::move(text), button::kind::callback, "link_stepik"};
     const bool is_in_app = ctx.has_mini_app && !is_group &&
                            std::ranges::any_of(ctx.app_pages,
-                               [&](const auto& one) { return slices::patterns_overlap(one, page); });
+                               [&](const auto& pattern) { return slices::patterns_overlap(pattern, page); });
     return {std::move(text), is_in_app ? button::kind::web_app : button::kind::link,
         ctx.site + (is_in_app ? "/app" : "") + path};
 }

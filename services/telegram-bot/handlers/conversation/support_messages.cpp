@@ -8,11 +8,11 @@
 
 namespace coursegate::telegram_bot {
 
-using texts::say;
+using texts::msg;
 
 button contact_support_button(const texts::localizer& localizer, std::int64_t course_id)
 {
-    return callback_button("✉️ " + localizer.text(say("Contact support")),
+    return callback_button("✉️ " + localizer.text(msg("Contact support")),
         course_id == 0 ? "ask" : make_callback_data("ask", {course_id}));
 }
 
@@ -23,8 +23,8 @@ static std::string without_misleading_links(std::string_view text)
         const auto word = text.substr(0, std::max<std::size_t>(text.find_first_of(" \n"), 1));
         text.remove_prefix(word.size());
         const auto link = word.substr(std::min(word.find("http"), word.size()));
-        const bool misleads = word.find("://") != word.npos && !input::is_safe_link(link);
-        out += misleads ? prevent_autolinks(word) : std::string(word);
+        const bool is_misleading = word.find("://") != word.npos && !input::is_safe_link(link);
+        out += is_misleading ? prevent_autolinks(word) : std::string(word);
     }
     return out;
 }
@@ -44,16 +44,16 @@ std::string faq_answer_html(std::string_view markdown)
     return site::render_message(lines).html;
 }
 
-message support_error_message(const texts::localizer& localizer, const gateway_response& no)
+message support_error_message(const texts::localizer& localizer, const gateway_response& rejection)
 {
-    if (no.error_code() == "limit_reached")
+    if (rejection.error_code() == "limit_reached")
         return {translate_html(localizer,
-            say("Not sent: you have reached the message limit. Please start a new question tomorrow."))};
-    if (no.error_code() == "invalid_value")
+            msg("Not sent: you have reached the message limit. Please start a new question tomorrow."))};
+    if (rejection.error_code() == "invalid_value")
         return {translate_html(
-            localizer, say("Not sent: messages are limited to 2000 characters. Please shorten yours."))};
+            localizer, msg("Not sent: messages are limited to 2000 characters. Please shorten yours."))};
     return {translate_html(
-        localizer, say("This question no longer exists, or you do not have permission to reply."))};
+        localizer, msg("This question no longer exists, or you do not have permission to reply."))};
 }
 
 } // namespace coursegate::telegram_bot

@@ -18,6 +18,6 @@ std::string support_reply_html(std::string_view text);
 std::string faq_answer_html(std::string_view markdown);
 
 // Why the gateway rejected a message, and what to do.
-message support_error_message(const texts::localizer& localizer, const gateway_response& no);
+message support_error_message(const texts::localizer& localizer, const gateway_response& rejection);
 
 } // namespace coursegate::telegram_bot

@@ -14,7 +14,7 @@
 namespace coursegate::telegram_bot {
 
 using nlohmann::json;
-using texts::say;
+using texts::msg;
 
 namespace {
 
@@ -40,7 +40,7 @@ bot_profile::bot_profile(
 async::task<void> bot_profile::start()
 {
     // Start with the stored identities, in case Telegram is unreachable.
-    const auto known = co_await ctx_.db.transact([this](db::transaction& tx) {
+    const auto stored_bots = co_await ctx_.db.transact([this](db::transaction& tx) {
         save_bot_courses(tx, ctx_.bots);
         return list_known_bots(tx);
     });
@@ -48,11 +48,11 @@ async::task<void> bot_profile::start()
         localize_menu_button(update, l);
     };
     for (auto& app : ctx_.bots) {
-        const auto as_before = std::ranges::find(known, app.name, &known_bot::name);
-        if (as_before != known.end()) {
-            app.id = as_before->id;
-            app.username = as_before->username;
-            profiles_[app.name] = as_before->profile_digest;
+        const auto stored_bot = std::ranges::find(stored_bots, app.name, &known_bot::name);
+        if (stored_bot != stored_bots.end()) {
+            app.id = stored_bot->id;
+            app.username = stored_bot->username;
+            profiles_[app.name] = stored_bot->profile_digest;
         }
         errors_[app.name] = "has not been verified with Telegram yet";
         loops_.spawn("bot profile", [this, &app] { return run_sync_loop(app); });
@@ -113,8 +113,9 @@ async::task<telegram_response> bot_profile::call_or_throw(
 async::task<void> bot_profile::fetch_identity(bot& app)
 {
     const auto api_response = co_await call_or_throw(app, "getMe", "{}");
-    const auto me = json::parse(api_response.body)["result"];
-    known_bot now{app.name, me.value("id", std::int64_t{0}), me.value("username", ""), profiles_[app.name]};
+    const auto bot_user = json::parse(api_response.body)["result"];
+    known_bot now{
+        app.name, bot_user.value("id", std::int64_t{0}), bot_user.value("username", ""), profiles_[app.name]};
     if (now.id != app.id || now.username != app.username) {
         if (now.id != app.id)
             profiles_[app.name] = now.profile_digest = "";
@@ -132,7 +133,7 @@ std::string bot_profile::menu_button_json(std::string_view language, std::int64_
 {
     json button{{"type", "commands"}};
     if (ctx_.has_mini_app)
-        button = {{"type", "web_app"}, {"text", ctx_.texts.text(language, say("Course"))},
+        button = {{"type", "web_app"}, {"text", ctx_.texts.text(language, msg("Course"))},
             {"web_app", {{"url", ctx_.site + "/app"}}}};
     json out{{"menu_button", button}};
     if (chat_id != 0)
@@ -154,10 +155,10 @@ void bot_profile::localize_menu_button(const update_context& update, const std::
 
 async::task<void> bot_profile::set_menu_button(std::string bot, std::string parameters)
 {
-    const auto done = co_await telegram_.call(bot, "setChatMenuButton", std::move(parameters));
-    if (!done || !done->ok)
+    const auto result = co_await telegram_.call(bot, "setChatMenuButton", std::move(parameters));
+    if (!result || !result->ok)
         log::debug("could not update menu button",
-            {{"bot", bot}, {"error", done ? done->description : done.error().detail}});
+            {{"bot", bot}, {"error", result ? result->description : result.error().detail}});
 }
 
 async::task<void> bot_profile::upload_profile(const bot& app)
@@ -165,16 +166,16 @@ async::task<void> bot_profile::upload_profile(const bot& app)
     std::vector<std::pair<std::string, std::string>> calls; // method, parameters
     const auto commands_in = [this](std::string_view language) {
         auto out = json::array();
-        for (const auto& [name, about] : settings_.commands)
-            out.push_back({{"command", name}, {"description", ctx_.texts.text(language, about)}});
+        for (const auto& [name, description] : settings_.commands)
+            out.push_back({{"command", name}, {"description", ctx_.texts.text(language, description)}});
         return out;
     };
     for (const auto language : texts::languages) {
-        const json one{{"commands", commands_in(language)}, {"language_code", language}};
-        calls.emplace_back("setMyCommands", one.dump());
+        const json localized{{"commands", commands_in(language)}, {"language_code", language}};
+        calls.emplace_back("setMyCommands", localized.dump());
     }
-    const json others{{"commands", commands_in(fallback_language)}};
-    calls.emplace_back("setMyCommands", others.dump());
+    const json fallback{{"commands", commands_in(fallback_language)}};
+    calls.emplace_back("setMyCommands", fallback.dump());
     // Telegram allows only one default label, for the chats without their own.
     const auto school_language =
         co_await ctx_.db.read_once([](db::transaction& tx) { return find_school_language(tx); });
@@ -183,10 +184,10 @@ async::task<void> bot_profile::upload_profile(const bot& app)
     if (hook != settings_.webhooks.end() && !hook->second.url.empty())
         calls.emplace_back("setWebhook", webhook_parameters(hook->second).dump());
 
-    std::string all;
+    std::string error_summary;
     for (const auto& [method, parameters] : calls)
-        all += method + parameters;
-    known_bot now{app.name, app.id, app.username, base::to_hex(base::sha256(all))};
+        error_summary += method + parameters;
+    known_bot now{app.name, app.id, app.username, base::to_hex(base::sha256(error_summary))};
     if (now.profile_digest == profiles_[app.name])
         co_return;
     for (const auto& [method, parameters] : calls)
@@ -207,9 +208,10 @@ async::task<void> bot_profile::check_webhook(const bot& app)
         co_await call_or_throw(app, "setWebhook", webhook_parameters(hook->second).dump());
     // Telegram keeps the last error forever. Ignore an error that is old or predates our start.
     const auto error = info.value("last_error_message", "");
-    const base::time_point at{std::chrono::seconds(info.value("last_error_date", std::int64_t{0}))};
-    const bool is_now = at > since_ && at > base::now() - std::chrono::minutes(5);
-    if (!error.empty() && is_now && info.value("pending_update_count", 0) > 0)
+    const base::time_point last_error_at{
+        std::chrono::seconds(info.value("last_error_date", std::int64_t{0}))};
+    const bool is_recent = last_error_at > since_ && last_error_at > base::now() - std::chrono::minutes(5);
+    if (!error.empty() && is_recent && info.value("pending_update_count", 0) > 0)
         throw std::runtime_error("is unreachable from Telegram: " + error);
 }
 

@@ -104,7 +104,7 @@ async::health poller::check() const
 async::task<void> poller::run_leader_election(bot_state& state)
 {
     while (true) {
-        const auto asked = steady::now();
+        const auto requested_at = steady::now();
         std::optional<db::lease> now;
         std::int64_t offset = 0;
         bool is_known = true;
@@ -122,7 +122,7 @@ async::task<void> poller::run_leader_election(bot_state& state)
             is_known = false;
         }
         if (is_known && now) {
-            state.leader_until = asked + settings_.lease;
+            state.leader_until = requested_at + settings_.lease;
             const bool is_new = !state.lease || state.lease->term != now->term;
             state.lease = now;
             if (is_new) {
@@ -151,10 +151,10 @@ async::task<void> poller::stop_polling(bot_state& state)
 async::task<void> poller::run_poll_loop(bot_state& state)
 {
     while (true) {
-        milliseconds rest{0};
+        milliseconds pause{0};
         std::string error;
         try {
-            rest = co_await poll_once(state);
+            pause = co_await poll_once(state);
         }
         catch (const std::exception& failure) { // Telegram keeps the updates that we could not store
             if (async::is_cancellation(failure))
@@ -164,10 +164,10 @@ async::task<void> poller::run_poll_loop(bot_state& state)
         if (!error.empty()) {
             state.last_error = error;
             log::warning("could not store updates", {{"bot", state.bot}, {"error", error}});
-            rest = state.pause.next();
+            pause = state.pause.next();
         }
-        if (rest.count() > 0)
-            co_await async::sleep_for(rest);
+        if (pause.count() > 0)
+            co_await async::sleep_for(pause);
     }
 }
 
@@ -187,60 +187,63 @@ async::task<milliseconds> poller::poll_once(bot_state& state)
     }
     if (!api_response->ok)
         co_return co_await handle_poll_error(state, *api_response);
-    auto all = parse_updates(api_response->body);
+    auto updates = parse_updates(api_response->body);
     state.last_response_at = steady::now();
     if (!state.last_error.empty())
         log::info("connection to Telegram restored", {{"bot", state.bot}});
     state.last_error.clear();
-    if (all.empty()) {
+    if (updates.empty()) {
         co_await db_.transact([&state](db::transaction& tx) {
             save_poll_offset(tx, state.bot, state.offset);
         }); // records the time
         state.pause.reset();
         co_return milliseconds(0);
     }
-    intake_.answer_urgent_queries(state.bot, all);
-    const bool is_ours = co_await store_update_batch(state, std::move(all));
+    intake_.answer_urgent_queries(state.bot, updates);
+    const bool holds_lease = co_await store_update_batch(state, std::move(updates));
     state.pause.reset();
-    co_return is_ours ? milliseconds(0) : settings_.lease; // not ours: run_leader_election() stops this loop
+    co_return holds_lease ? milliseconds(0)
+                          : settings_.lease; // not ours: run_leader_election() stops this loop
 }
 
-async::task<bool> poller::store_update_batch(bot_state& state, std::vector<received_update> all)
+async::task<bool> poller::store_update_batch(bot_state& state, std::vector<received_update> updates)
 {
     // Update ids may restart from a lower value, so use the last id, not the highest.
-    const auto next = all.back().parsed.id + 1;
-    const auto worth = update_intake::updates_to_store(state.bot, all);
+    const auto next = updates.back().parsed.id + 1;
+    const auto new_updates = update_intake::updates_to_store(state.bot, updates);
     const auto claim_owner = intake_.claim_owner();
     const auto lease = *state.lease;
-    const auto how = co_await db_.transact([&](db::transaction& tx) -> std::optional<stored_updates> {
+    const auto stored = co_await db_.transact([&](db::transaction& tx) -> std::optional<stored_updates> {
         if (!db::is_still_leader(tx, lease))
             return std::nullopt;
-        auto out = worth.empty() ? stored_updates{} : store_updates(tx, state.bot, worth, claim_owner);
+        auto out =
+            new_updates.empty() ? stored_updates{} : store_updates(tx, state.bot, new_updates, claim_owner);
         save_poll_offset(tx, state.bot, next);
         return out;
     });
-    if (!how)
+    if (!stored)
         co_return false;
     state.offset = next;
-    intake_.dispatch_claimed(state.bot, std::move(all), *how);
+    intake_.dispatch_claimed(state.bot, std::move(updates), *stored);
     co_return true;
 }
 
-async::task<milliseconds> poller::handle_poll_error(bot_state& state, const telegram_response& why)
+async::task<milliseconds> poller::handle_poll_error(bot_state& state, const telegram_response& api_response)
 {
-    if (why.status == 429)
-        co_return why.retry_after;
-    if (state.last_error != why.description)
-        log::warning("Telegram rejected poll", {{"bot", state.bot}, {"error", why.description}});
-    state.last_error = why.description;
-    if (why.status == 409 && why.description.find("webhook is active") != std::string::npos) {
+    if (api_response.status == 429)
+        co_return api_response.retry_after;
+    if (state.last_error != api_response.description)
+        log::warning("Telegram rejected poll", {{"bot", state.bot}, {"error", api_response.description}});
+    state.last_error = api_response.description;
+    if (api_response.status == 409 && api_response.description.find("webhook is active") != std::string::npos)
+    {
         // The bot had a webhook before, but the settings now say to poll it.
         const auto deleted = co_await telegram_.call(state.bot, "deleteWebhook", "{}");
         co_return deleted && deleted->ok ? milliseconds(0) : settings_.conflict;
     }
-    if (why.status == 409)
+    if (api_response.status == 409)
         co_return settings_.conflict;
-    if (why.is_token_rejected())
+    if (api_response.is_token_rejected())
         co_return poll_delay_after_invalid_token;
     co_return state.pause.next();
 }

@@ -49,8 +49,9 @@ private:
     async::task<void> stop_polling(bot_state& state);
     async::task<void> run_poll_loop(bot_state& state);
     async::task<std::chrono::milliseconds> poll_once(bot_state& state);
-    async::task<bool> store_update_batch(bot_state& state, std::vector<received_update> all);
-    async::task<std::chrono::milliseconds> handle_poll_error(bot_state& state, const telegram_response& why);
+    async::task<bool> store_update_batch(bot_state& state, std::vector<received_update> updates);
+    async::task<std::chrono::milliseconds> handle_poll_error(
+        bot_state& state, const telegram_response& api_response);
     std::chrono::seconds time_since_last_poll(const bot_state& state) const;
 
     async::executor executor_;

@@ -11,7 +11,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::chrono::seconds checkout_timeout{8}; // ten seconds, less two for the network
 
@@ -35,7 +35,7 @@ async::task<void> checkout_handler::answer_pre_checkout_query(std::string bot, u
 
 async::task<std::string> checkout_handler::find_rejection_reason(update update)
 {
-    checkout_decision decision{say("Order not found. You have not been charged.")};
+    checkout_decision decision{msg("Order not found. You have not been charged.")};
     try {
         const auto body = [&](db::transaction& tx) { return ctx_.hooks.decide_checkout(tx, update); };
         if (ctx_.hooks.decide_checkout != nullptr)
@@ -44,7 +44,7 @@ async::task<std::string> checkout_handler::find_rejection_reason(update update)
     catch (const base::dependency_down& error) {
         log::warning("could not look up order for checkout", {{"error", error.what()}});
         decision.rejection =
-            say("We cannot verify this order right now. Please try again in a minute. You have not been "
+            msg("We cannot verify this order right now. Please try again in a minute. You have not been "
                 "charged.");
     }
     if (decision.language.empty())

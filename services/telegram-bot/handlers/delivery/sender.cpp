@@ -41,10 +41,10 @@ void count_send_attempt(int priority, message_state outcome)
         .increment();
 }
 
-bool error_contains_any(const telegram_response& response, std::initializer_list<std::string_view> any)
+bool error_contains_any(const telegram_response& response, std::initializer_list<std::string_view> fragments)
 {
-    return std::ranges::any_of(
-        any, [&](std::string_view one) { return response.description.find(one) != std::string::npos; });
+    return std::ranges::any_of(fragments,
+        [&](std::string_view fragment) { return response.description.find(fragment) != std::string::npos; });
 }
 
 std::string send_parameters_json(const outgoing_message& outgoing, const std::string& body)
@@ -69,7 +69,7 @@ send_outcome make_outcome(const outgoing_message& outgoing, message_state state,
 
 struct sender::send_result
 {
-    send_outcome what;
+    send_outcome outcome;
     std::function<void(db::transaction&)> side_effect{}; // in the same transaction
 };
 
@@ -82,9 +82,9 @@ struct sender::bot_state
     std::string bot;
     std::shared_ptr<async::signal> wake;
     std::size_t calls = 0;
-    std::vector<send_result> ended;   // finished calls whose outcome is not stored yet
-    std::set<std::int64_t> in_flight; // claimed messages, until their outcome is stored
-    bool is_in_doubt = false;         // the database may hold claims of ours beyond in_flight
+    std::vector<send_result> unsaved_results; // finished calls whose outcome is not stored yet
+    std::set<std::int64_t> in_flight;         // claimed messages, until their outcome is stored
+    bool may_have_stale_claims = false;       // the database may hold claims of ours beyond in_flight
     steady::time_point polled_at = steady::now();
     int failures = 0;                  // failed tries in a row
     bool is_waiting = false;           // until Telegram answers
@@ -96,8 +96,8 @@ struct sender::bot_state
 
 sender::sender(async::executor ex, bot_context& ctx, telegram_client& telegram, sender_settings settings)
     : executor_(ex), ctx_(ctx), telegram_(telegram), settings_(std::move(settings)), loops_(ex),
-      lost_(ex, "recover orphaned messages", [this] { return recover_orphaned(); }), seen_at_(steady::now()),
-      recovery_starts_at_(seen_at_ + recovery_interval), probes_(ex), calls_(ex)
+      orphan_recovery_(ex, "recover orphaned messages", [this] { return recover_orphaned(); }),
+      seen_at_(steady::now()), recovery_starts_at_(seen_at_ + recovery_interval), probes_(ex), calls_(ex)
 {
     for (const auto& app : ctx.bots) {
         bots_.push_back(std::make_shared<bot_state>(ex, app.name));
@@ -118,7 +118,7 @@ async::task<void> sender::start()
     for (const auto& s : bots_)
         loops_.spawn("sending", [this, &one = *s] { return run_send_loop(one); });
     if (!bots_.empty())
-        co_await lost_.start();
+        co_await orphan_recovery_.start();
 }
 
 async::task<void> sender::stop()
@@ -127,7 +127,7 @@ async::task<void> sender::stop()
     for (const auto& s : bots_)
         s->wake->set();
     co_await probes_.close();
-    co_await lost_.stop();
+    co_await orphan_recovery_.stop();
     co_await loops_.close(false); // after the calls in flight are stored
     co_await calls_.close(false);
 }
@@ -149,68 +149,69 @@ async::health sender::check() const
 // stored outcome is no longer claimed, so the retry does not change it.
 async::task<void> sender::run_send_loop(bot_state& state)
 {
-    base::backoff away;
-    const auto enough = settings_.max_concurrent_calls * 3 / 4;
-    while (!stopping_ || state.calls > 0 || !state.ended.empty()) {
+    base::backoff database_backoff;
+    const auto refill_threshold = settings_.max_concurrent_calls * 3 / 4;
+    while (!stopping_ || state.calls > 0 || !state.unsaved_results.empty()) {
         const auto now = state.polled_at = steady::now();
         const bool has_failed = state.failures >= outage_failure_threshold;
-        const bool takes = !stopping_ && !state.is_waiting && state.paused_until <= now &&
-                           state.calls <= (has_failed ? 0 : enough);
-        if (!takes && state.ended.empty()) { // the end of a call wakes us
+        const bool can_claim = !stopping_ && !state.is_waiting && state.paused_until <= now &&
+                               state.calls <= (has_failed ? 0 : refill_threshold);
+        if (!can_claim && state.unsaved_results.empty()) { // the end of a call wakes us
             co_await state.wake->wait_for(std::chrono::seconds(1));
             continue;
         }
-        const auto ended = std::exchange(state.ended, {});
+        const auto results = std::exchange(state.unsaved_results, {});
         std::chrono::microseconds pause{0};
-        bool is_away = false;
+        bool is_database_down = false;
         try {
-            if (state.is_in_doubt)
+            if (state.may_have_stale_claims)
                 co_await release_claims(state);
             // After failures, a single message tests whether Telegram has recovered.
             const auto capacity = has_failed ? 1 : settings_.max_concurrent_calls - state.calls;
-            auto taken = co_await ctx_.db.transact([&](db::transaction& tx) {
-                record_results(tx, ended);
-                return takes
+            auto batch = co_await ctx_.db.transact([&](db::transaction& tx) {
+                record_results(tx, results);
+                return can_claim
                            ? claim_due_messages(tx, state.bot, settings_.instance, capacity, settings_.limits)
                            : claimed_batch();
             });
-            for (const auto& one : ended)
-                state.in_flight.erase(one.what.id);
-            pause = taken.next_check;
-            for (auto& outgoing : taken.messages) {
+            for (const auto& result : results)
+                state.in_flight.erase(result.outcome.id);
+            pause = batch.next_check;
+            for (auto& outgoing : batch.messages) {
                 ++state.calls;
                 state.in_flight.insert(outgoing.id);
-                const auto one = std::make_shared<outgoing_message>(std::move(outgoing));
-                calls_.spawn(
-                    "send message", [this, &state, one] { return send_message(state, std::move(*one)); });
+                const auto shared_message = std::make_shared<outgoing_message>(std::move(outgoing));
+                calls_.spawn("send message", [this, &state, shared_message] {
+                    return send_message(state, std::move(*shared_message));
+                });
             }
-            away.reset();
+            database_backoff.reset();
         }
         catch (const std::exception& error) {
             if (async::is_cancellation(error))
                 throw;
-            if (away.failures() == 0)
+            if (database_backoff.failures() == 0)
                 log::warning(
                     "sending paused by database error", {{"bot", state.bot}, {"error", error.what()}});
-            is_away = state.is_in_doubt = true;
-            state.ended.insert(state.ended.begin(), ended.begin(), ended.end());
+            is_database_down = state.may_have_stale_claims = true;
+            state.unsaved_results.insert(state.unsaved_results.begin(), results.begin(), results.end());
         }
-        if (is_away && stopping_)
+        if (is_database_down && stopping_)
             co_return; // their outcomes will count as unsure
-        if (is_away)
-            co_await wait_for_work(state, steady::now() + away.next());
-        else if (pause.count() > 0 && state.ended.empty())
+        if (is_database_down)
+            co_await wait_for_work(state, steady::now() + database_backoff.next());
+        else if (pause.count() > 0 && state.unsaved_results.empty())
             co_await state.wake->wait_for(pause);
     }
 }
 
-void sender::record_results(db::transaction& tx, const std::vector<send_result>& ended)
+void sender::record_results(db::transaction& tx, const std::vector<send_result>& results)
 {
     std::vector<send_outcome> outcomes;
-    for (const auto& one : ended) {
-        outcomes.push_back(one.what);
-        if (one.side_effect)
-            one.side_effect(tx);
+    for (const auto& result : results) {
+        outcomes.push_back(result.outcome);
+        if (result.side_effect)
+            result.side_effect(tx);
     }
     if (!outcomes.empty())
         record_send_outcomes(tx, settings_.instance, outcomes);
@@ -233,7 +234,7 @@ async::task<void> sender::release_claims(bot_state& state)
         release_message_claims(tx, state.bot, settings_.instance, in_flight);
         apply_quiet_hours_and_expiry(tx); // quiet hours may have begun
     });
-    state.is_in_doubt = false;
+    state.may_have_stale_claims = false;
 }
 
 // While the database is down, the claims of finished calls expire before their outcomes can be stored. So
@@ -247,13 +248,13 @@ async::task<std::chrono::microseconds> sender::recover_orphaned()
         apply_quiet_hours_and_expiry(tx);
         return now < recovery_starts_at_ ? 0 : recover_orphaned_messages(tx);
     };
-    int lost = 0;
+    int recovered_count = 0;
     const bool has_messages = co_await ctx_.db.is_due(message_is_pending);
     if (has_messages)
-        lost = co_await ctx_.db.transact(body);
+        recovered_count = co_await ctx_.db.transact(body);
     seen_at_ = steady::now();
-    if (lost > 0) {
-        log::warning("recovered messages from terminated instance", {{"messages", lost}});
+    if (recovered_count > 0) {
+        log::warning("recovered messages from terminated instance", {{"messages", recovered_count}});
         for (const auto& s : bots_)
             s->wake->set();
     }
@@ -269,7 +270,7 @@ async::task<void> sender::send_message(bot_state& state, outgoing_message outgoi
         decrypt_message_secret(ctx_.keys, state.bot, outgoing.key, outgoing.secret_ciphertext, outgoing.body);
     if (!body) {
         --state.calls;
-        state.ended.push_back({make_outcome(outgoing, message_state::refused,
+        state.unsaved_results.push_back({make_outcome(outgoing, message_state::refused,
             "could not decrypt link: encryption key is no longer available")});
         state.wake->set();
         co_return;
@@ -285,8 +286,8 @@ async::task<void> sender::send_message(bot_state& state, outgoing_message outgoi
     if (!api_response)
         end = handle_network_error(state, outgoing, api_response.error());
     else if (api_response->ok) {
-        end.what = make_outcome(outgoing, message_state::sent);
-        end.what.message_id = api_response->message_id;
+        end.outcome = make_outcome(outgoing, message_state::sent);
+        end.outcome.message_id = api_response->message_id;
     }
     else
         end = handle_api_error(state, outgoing, *api_response);
@@ -297,18 +298,19 @@ async::task<void> sender::send_message(bot_state& state, outgoing_message outgoi
             state.pause.reset();
         }
     }
-    count_send_attempt(outgoing.priority, end.what.is_unsure ? message_state::unconfirmed : end.what.state);
-    state.ended.push_back(std::move(end));
+    count_send_attempt(
+        outgoing.priority, end.outcome.is_delivery_unknown ? message_state::unconfirmed : end.outcome.state);
+    state.unsaved_results.push_back(std::move(end));
     state.wake->set();
 }
 
 sender::send_result sender::handle_network_error(
-    bot_state& state, const outgoing_message& outgoing, const base::error& why)
+    bot_state& state, const outgoing_message& outgoing, const base::error& error)
 {
-    if (!http::is_definitely_unsent(why))
-        return retry_or_fail(state, outgoing, why.detail, outgoing.edits == 0);
+    if (!http::is_definitely_unsent(error))
+        return retry_or_fail(state, outgoing, error.detail, outgoing.edits == 0);
     if (state.pause.failures() == 0)
-        log::warning("Telegram is unreachable", {{"bot", state.bot}, {"error", why.detail}});
+        log::warning("Telegram is unreachable", {{"bot", state.bot}, {"error", error.detail}});
     wait_for_telegram(state);
     return {make_outcome(outgoing, message_state::waiting)};
 }
@@ -337,20 +339,21 @@ async::task<void> sender::probe_until_reachable(bot_state& state)
 // that may have arrived is sent at most once more. A message that surely did not arrive is not given up
 // during an outage of Telegram.
 sender::send_result sender::retry_or_fail(
-    bot_state& state, const outgoing_message& outgoing, std::string why, bool is_unsure)
+    bot_state& state, const outgoing_message& outgoing, std::string reason, bool is_delivery_unknown)
 {
     const bool is_telegram = ++state.failures >= outage_failure_threshold;
     if (is_telegram)
         wait_for_telegram(state);
-    const bool is_last = is_unsure ? !outgoing.resend_if_unconfirmed || outgoing.was_unsure
-                                   : !is_telegram && outgoing.attempt_count + 1 >= settings_.max_attempts;
+    const bool is_last = is_delivery_unknown
+                             ? !outgoing.resend_if_unconfirmed || outgoing.may_have_arrived
+                             : !is_telegram && outgoing.attempt_count + 1 >= settings_.max_attempts;
     send_result out{make_outcome(outgoing,
-        !is_last    ? message_state::waiting
-        : is_unsure ? message_state::unconfirmed
-                    : message_state::refused,
-        std::move(why))};
-    out.what.has_failed = !is_telegram;
-    out.what.is_unsure = is_unsure;
+        !is_last              ? message_state::waiting
+        : is_delivery_unknown ? message_state::unconfirmed
+                              : message_state::refused,
+        std::move(reason))};
+    out.outcome.has_failed = !is_telegram;
+    out.outcome.is_delivery_unknown = is_delivery_unknown;
     const milliseconds pause(500 * (1 << std::min(outgoing.attempt_count, 6)));
     if (!is_last)
         out.side_effect = [bot = state.bot, chat = outgoing.chat_id, pause](
@@ -359,45 +362,47 @@ sender::send_result sender::retry_or_fail(
 }
 
 sender::send_result sender::handle_api_error(
-    bot_state& state, const outgoing_message& outgoing, const telegram_response& why)
+    bot_state& state, const outgoing_message& outgoing, const telegram_response& api_response)
 {
     const auto bot = state.bot;
     const auto chat = outgoing.chat_id;
-    if (why.status == 429)
-        return handle_rate_limit(state, outgoing, why.retry_after);
+    if (api_response.status == 429)
+        return handle_rate_limit(state, outgoing, api_response.retry_after);
     // After a 502 or 504 from Telegram's gateway, the call's outcome is unknown.
-    if (why.status >= 500)
-        return retry_or_fail(state, outgoing, why.description,
-            outgoing.edits == 0 && (why.status == 502 || why.status == 504));
-    if (why.is_token_rejected()) {
-        state.last_error = why.description;
+    if (api_response.status >= 500)
+        return retry_or_fail(state, outgoing, api_response.description,
+            outgoing.edits == 0 && (api_response.status == 502 || api_response.status == 504));
+    if (api_response.is_token_rejected()) {
+        state.last_error = api_response.description;
         state.paused_until = steady::now() + invalid_token_delay;
         return {make_outcome(outgoing, message_state::waiting)};
     }
-    if (outgoing.edits != 0 && error_contains_any(why, {"message is not modified"})) {
+    if (outgoing.edits != 0 && error_contains_any(api_response, {"message is not modified"})) {
         send_result out{make_outcome(outgoing, message_state::sent)};
-        out.what.message_id = outgoing.edits;
+        out.outcome.message_id = outgoing.edits;
         return out;
     }
-    if (outgoing.edits != 0 && error_contains_any(why, {"message to edit not found",
-                                                           "message can't be edited", "MESSAGE_ID_INVALID"}))
+    if (outgoing.edits != 0 &&
+        error_contains_any(
+            api_response, {"message to edit not found", "message can't be edited", "MESSAGE_ID_INVALID"}))
     {
         send_result out{make_outcome(outgoing, message_state::waiting)};
-        out.what.is_new = true;
+        out.outcome.is_new = true;
         return out;
     }
-    if (why.migrate_to != 0) {
+    if (api_response.migrate_to != 0) {
         send_result out{make_outcome(outgoing, message_state::waiting)};
-        out.what.chat_id = why.migrate_to;
-        out.side_effect = [=, to = why.migrate_to](db::transaction& tx) { migrate_chat(tx, bot, chat, to); };
+        out.outcome.chat_id = api_response.migrate_to;
+        out.side_effect = [=, to = api_response.migrate_to](
+                              db::transaction& tx) { migrate_chat(tx, bot, chat, to); };
         return out;
     }
-    if (why.status == 403 || error_contains_any(why, {"chat not found"}))
-        return {make_outcome(outgoing, message_state::dropped, why.description),
+    if (api_response.status == 403 || error_contains_any(api_response, {"chat not found"}))
+        return {make_outcome(outgoing, message_state::dropped, api_response.description),
             [=](db::transaction& tx) { mark_chat_unreachable(tx, bot, chat); }};
     log::error("Telegram rejected message",
-        {{"bot", state.bot}, {"message", outgoing.id}, {"error", why.description}});
-    return {make_outcome(outgoing, message_state::refused, why.description)};
+        {{"bot", state.bot}, {"message", outgoing.id}, {"error", api_response.description}});
+    return {make_outcome(outgoing, message_state::refused, api_response.description)};
 }
 
 // Handles a 429: pauses the chat, and also the bot if several chats are rejected within a moment.
@@ -410,7 +415,7 @@ sender::send_result sender::handle_rate_limit(
     const auto tenth = static_cast<std::size_t>(settings_.limits.per_second / 10);
     const bool is_bot = state.refused.size() >= std::max(rate_limited_chat_threshold, tenth);
     log::warning("rate limited by Telegram",
-        {{"bot", state.bot}, {"of", is_bot ? "the bot" : "a chat"}, {"ms", pause.count()}});
+        {{"bot", state.bot}, {"scope", is_bot ? "bot" : "chat"}, {"ms", pause.count()}});
     return {make_outcome(outgoing, message_state::waiting),
         [=, bot = state.bot, chat = outgoing.chat_id](db::transaction& tx) {
             pause_chat(tx, bot, chat, pause);

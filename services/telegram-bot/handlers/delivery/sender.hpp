@@ -48,16 +48,16 @@ private:
     async::task<std::chrono::microseconds> recover_orphaned();
     async::task<void> send_message(bot_state& state, outgoing_message outgoing);
     send_result handle_network_error(
-        bot_state& state, const outgoing_message& outgoing, const base::error& why);
+        bot_state& state, const outgoing_message& outgoing, const base::error& error);
     send_result handle_api_error(
-        bot_state& state, const outgoing_message& outgoing, const telegram_response& why);
+        bot_state& state, const outgoing_message& outgoing, const telegram_response& api_response);
     send_result retry_or_fail(
-        bot_state& state, const outgoing_message& outgoing, std::string why, bool is_unsure);
+        bot_state& state, const outgoing_message& outgoing, std::string reason, bool is_delivery_unknown);
     void wait_for_telegram(bot_state& state);
     async::task<void> probe_until_reachable(bot_state& state);
     send_result handle_rate_limit(
         bot_state& state, const outgoing_message& outgoing, std::chrono::milliseconds pause);
-    void record_results(db::transaction& tx, const std::vector<send_result>& ended);
+    void record_results(db::transaction& tx, const std::vector<send_result>& results);
 
     async::executor executor_;
     bot_context& ctx_;
@@ -66,7 +66,7 @@ private:
     std::vector<std::shared_ptr<bot_state>> bots_;
     bool stopping_ = false;
     async::task_group loops_;
-    async::loop lost_;
+    async::loop orphan_recovery_;
     std::chrono::steady_clock::time_point seen_at_; // the last successful database access
     std::chrono::steady_clock::time_point recovery_starts_at_;
     async::task_group probes_; // probes whether Telegram is back

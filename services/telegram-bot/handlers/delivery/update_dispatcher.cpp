@@ -14,7 +14,7 @@
 
 namespace coursegate::telegram_bot {
 
-using texts::say;
+using texts::msg;
 
 namespace {
 
@@ -29,19 +29,19 @@ metrics::counter& outcome_counter(const char* outcome)
 }
 
 // The language is the account's, else the one chosen here, else that of their Telegram.
-std::string language_of(const telegram_user& who, const identity& known)
+std::string language_of(const telegram_user& user, const identity& sender_identity)
 {
-    if (!known.language.empty())
-        return known.language;
-    return texts::preferred_language(who.language_code).value_or(texts::user_locale().language);
+    if (!sender_identity.language.empty())
+        return sender_identity.language;
+    return texts::preferred_language(user.language_code).value_or(texts::user_locale().language);
 }
 
-new_message status_reply_for_update(const pending_update& pending, const char* what, std::string text)
+new_message status_reply_for_update(const pending_update& pending, const char* key_suffix, std::string text)
 {
     new_message out;
     out.bot = pending.bot;
     out.chat_id = pending.chat_id;
-    out.key = "update/" + std::to_string(pending.id) + "/" + what;
+    out.key = "update/" + std::to_string(pending.id) + "/" + key_suffix;
     out.content.html = escape_html(text);
     return out;
 }
@@ -51,19 +51,19 @@ new_message status_reply_for_update(const pending_update& pending, const char* w
 // An entry in the shared transaction; it outlives its wait there.
 struct dispatcher::identity_lookup
 {
-    update_sender who;
-    identity found;
+    update_sender sender;
+    identity result;
 };
 
 dispatcher::dispatcher(
     async::executor ex, bot_context& ctx, handler_lookup find, dispatcher_settings settings)
     : ctx_(ctx), find_(find), settings_(std::move(settings)),
-      people_(ex, updates_per_transaction,
-          [this](std::vector<identity_lookup*> all) { return identify_senders(all); }),
+      identity_lookups_(ex, updates_per_transaction,
+          [this](std::vector<identity_lookup*> lookups) { return identify_senders(lookups); }),
       results_(ex, updates_per_transaction,
-          [this](std::vector<const update_result*> all) { return commit_batch(all); },
+          [this](std::vector<const update_result*> results) { return commit_batch(results); },
           {.isolate_failures = true}),
-      inbox_(ex, "turns", [this] { return claim_and_dispatch_updates(); }),
+      inbox_(ex, "dispatch updates", [this] { return claim_and_dispatch_updates(); }),
       claims_(ex, "renew update claims", [this] { return renew_claims(); }), active_chats_(ex)
 {
     for (const auto& b : ctx.bots)
@@ -106,20 +106,20 @@ std::string dispatcher::claim_owner() const
     return stopping_ || chat_count_ >= settings_.max_concurrent_chats ? std::string() : settings_.instance;
 }
 
-void dispatcher::dispatch(std::vector<claimed_update> all)
+void dispatcher::dispatch(std::vector<claimed_update> updates)
 {
     // A stable sort: order is kept within a chat.
     std::ranges::stable_sort(
-        all, {}, [](const claimed_update& a) { return std::tie(a.row.bot, a.row.chat_id); });
-    for (auto first = all.begin(); first != all.end();) {
-        const auto last = std::find_if(first, all.end(), [&](const claimed_update& a) {
+        updates, {}, [](const claimed_update& a) { return std::tie(a.row.bot, a.row.chat_id); });
+    for (auto first = updates.begin(); first != updates.end();) {
+        const auto last = std::find_if(first, updates.end(), [&](const claimed_update& a) {
             return a.row.bot != first->row.bot || a.row.chat_id != first->row.chat_id;
         });
-        auto one = std::make_shared<std::vector<claimed_update>>(
+        auto chat_updates = std::make_shared<std::vector<claimed_update>>(
             std::make_move_iterator(first), std::make_move_iterator(last));
         first = last;
-        if (active_chats_.spawn(
-                "handle chat updates", [this, one] { return handle_chat_updates(std::move(*one)); }))
+        if (active_chats_.spawn("handle chat updates",
+                [this, chat_updates] { return handle_chat_updates(std::move(*chat_updates)); }))
             ++chat_count_;
     }
 }
@@ -134,42 +134,42 @@ async::task<std::chrono::microseconds> dispatcher::claim_and_dispatch_updates()
     });
     // After the last chat, the cursor wraps around to the first.
     const bool is_last = static_cast<int>(rows.size()) < limit;
-    const bool more = !is_last || !position_.is_start();
+    const bool has_more = !is_last || !position_.is_start();
     position_ = is_last ? chat_cursor{} : chat_cursor{rows.back().bot, rows.back().chat_id};
-    std::vector<claimed_update> all;
+    std::vector<claimed_update> updates;
     for (auto& row : rows) {
-        claimed_update one{std::move(row), {}};
+        claimed_update claimed{std::move(row), {}};
         try {
-            one.parsed = parse_update(one.row.body);
+            claimed.parsed = parse_update(claimed.row.body);
         }
         catch (const std::invalid_argument&) {
-            one.parsed.id = one.row.id; // stays update_kind::other, so it is marked handled
+            claimed.parsed.id = claimed.row.id; // stays update_kind::other, so it is marked handled
         }
-        one.row.body.clear();
-        all.push_back(std::move(one));
+        claimed.row.body.clear();
+        updates.push_back(std::move(claimed));
     }
-    dispatch(std::move(all));
-    co_return more ? std::chrono::milliseconds(0) : settings_.inbox_interval;
+    dispatch(std::move(updates));
+    co_return has_more ? std::chrono::milliseconds(0) : settings_.inbox_interval;
 }
 
 // Renews the claims, because an update that waits for other services may take longer than its claim.
 async::task<std::chrono::microseconds> dispatcher::renew_claims()
 {
-    std::vector<pending_update> all;
+    std::vector<pending_update> updates;
     for (const auto* chat : in_flight_)
-        for (const auto& one : *chat)
-            all.push_back(one.row);
+        for (const auto& claimed : *chat)
+            updates.push_back(claimed.row);
     // If the renewal fails, the claims expire and another instance takes the updates; our results are then
     // discarded.
-    const auto body = [&](db::transaction& tx) { renew_update_claims(tx, settings_.instance, all); };
-    if (!all.empty())
+    const auto body = [&](db::transaction& tx) { renew_update_claims(tx, settings_.instance, updates); };
+    if (!updates.empty())
         co_await ctx_.db.transact(body);
     co_return update_claim_duration / 4;
 }
 
 // --- One chat ------------------------------------------------------------------------------------------
 
-async::task<void> dispatcher::handle_chat_updates(std::vector<claimed_update> all)
+async::task<void> dispatcher::handle_chat_updates(std::vector<claimed_update> updates)
 {
     struct active_chat // releases the chat on every exit path
     {
@@ -182,47 +182,47 @@ async::task<void> dispatcher::handle_chat_updates(std::vector<claimed_update> al
                 owner.wake();
         }
     };
-    const active_chat guard{*this, in_flight_.insert(in_flight_.end(), &all)};
+    const active_chat guard{*this, in_flight_.insert(in_flight_.end(), &updates)};
 
-    for (auto& one : all) {
+    for (auto& claimed : updates) {
         if (stopping_)
             co_return; // stop() releases the rest
-        const bool goes_on = co_await handle_update(one);
-        if (!goes_on)
+        const bool should_continue = co_await handle_update(claimed);
+        if (!should_continue)
             co_return;
     }
 }
 
 // False: the update is postponed, and the chat waits for it.
-async::task<bool> dispatcher::handle_update(claimed_update& one)
+async::task<bool> dispatcher::handle_update(claimed_update& claimed)
 {
-    std::string why;
+    std::string reason;
     bool is_waiting_for_others = false;
     try {
-        auto done = co_await run_handler(one);
-        co_await commit_update_result(std::move(done));
+        auto result = co_await run_handler(claimed);
+        co_await commit_update_result(std::move(result));
         outcome_counter("handled").increment();
         co_return true;
     }
     catch (const base::dependency_down& error) {
-        why = error.what();
+        reason = error.what();
         is_waiting_for_others = true;
     }
     catch (const std::exception& error) {
-        why = error.what();
+        reason = error.what();
     }
-    co_return co_await handle_failure(one, why, is_waiting_for_others);
+    co_return co_await handle_failure(claimed, reason, is_waiting_for_others);
 }
 
-async::task<update_result> dispatcher::run_handler(claimed_update& one)
+async::task<update_result> dispatcher::run_handler(claimed_update& claimed)
 {
-    const auto& parsed = one.parsed;
-    const auto name = one.row.bot;
-    const auto chat = one.row.chat_id;
+    const auto& parsed = claimed.parsed;
+    const auto name = claimed.row.bot;
+    const auto chat = claimed.row.chat_id;
     update_result out;
     out.bot = name;
     out.chat_id = chat;
-    out.update_id = one.row.id;
+    out.update_id = claimed.row.id;
     const auto* const app = find_bot(name);
     switch (parsed.kind) {
     case update_kind::blocked:
@@ -250,22 +250,22 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
         co_return out;
     }
 
-    const bool goes_on = parsed.kind == update_kind::button_pressed || parsed.text.starts_with('/');
-    identity_lookup about{{name, parsed.from, chat, parsed.is_group && !goes_on}, {}};
-    co_await people_.add(&about);
-    const auto tr = localizer_for(parsed, about.found); // before about.found is moved from
+    const bool addresses_bot = parsed.kind == update_kind::button_pressed || parsed.text.starts_with('/');
+    identity_lookup lookup{{name, parsed.from, chat, parsed.is_group && !addresses_bot}, {}};
+    co_await identity_lookups_.add(&lookup);
+    const auto tr = localizer_for(parsed, lookup.result); // before lookup.result is moved from
     update_context update{
-        *app, parsed, std::move(about.found.account), std::move(about.found.prompt), tr, {}};
+        *app, parsed, std::move(lookup.result.account), std::move(lookup.result.prompt), tr, {}};
     // A button or a command ends the active prompt. The handler may start a new one.
-    if (update.prompt && goes_on)
+    if (update.prompt && addresses_bot)
         out.writes.emplace_back([=](db::transaction& tx) { clear_prompt(tx, name, chat); });
-    if (parsed.kind == update_kind::message && goes_on)
+    if (parsed.kind == update_kind::message && addresses_bot)
         update.prompt.reset();
     const auto handler = find_(ctx_, update);
     if (handler == nullptr)
         co_return out;
-    auto done = co_await handler(ctx_, update);
-    for (auto& reply : done.replies) {
+    auto handler_response = co_await handler(ctx_, update);
+    for (auto& reply : handler_response.replies) {
         new_message outgoing;
         outgoing.bot = name;
         outgoing.chat_id = chat;
@@ -277,7 +277,7 @@ async::task<update_result> dispatcher::run_handler(claimed_update& one)
         encrypt_message_secret(outgoing, ctx_.keys);
         out.messages.push_back(std::move(outgoing));
     }
-    for (auto& write : done.writes)
+    for (auto& write : handler_response.writes)
         out.writes.push_back(std::move(write));
     co_return out;
 }
@@ -289,8 +289,8 @@ async::task<update_result> dispatcher::run_without_reply(
 {
     update_context update{app, incoming, {}, {}, localizer_for(incoming, {}), {}};
     if (const auto handler = find_(ctx_, update)) {
-        auto done = co_await handler(ctx_, update);
-        for (auto& write : done.writes)
+        auto handler_response = co_await handler(ctx_, update);
+        for (auto& write : handler_response.writes)
             out.writes.push_back(std::move(write));
     }
     co_return out;
@@ -298,45 +298,46 @@ async::task<update_result> dispatcher::run_without_reply(
 
 // True: the update was given up, and the chat goes on.
 async::task<bool> dispatcher::handle_failure(
-    const claimed_update& one, const std::string& why, bool is_waiting_for_others)
+    const claimed_update& claimed, const std::string& reason, bool is_waiting_for_others)
 {
-    const auto attempt_count = one.row.attempt_count + 1;
-    const auto age = base::now() - one.row.received_at;
+    const auto attempt_count = claimed.row.attempt_count + 1;
+    const auto age = base::now() - claimed.row.received_at;
     // An update may be old only because we were down, so its dependency must also fail a few times before we
     // give up.
-    const bool is_given_up = is_waiting_for_others
-                                 ? age > settings_.dependency_timeout && attempt_count >= min_attempts
-                                 : attempt_count >= settings_.max_attempts;
+    const bool is_abandoned = is_waiting_for_others
+                                  ? age > settings_.dependency_timeout && attempt_count >= min_attempts
+                                  : attempt_count >= settings_.max_attempts;
     const bool expects_reply =
-        one.parsed.kind == update_kind::message || one.parsed.kind == update_kind::button_pressed;
-    const auto tr = localizer_for(one.parsed, {});
-    log::write(is_given_up ? log::level::error : log::level::warning,
-        is_given_up ? "update failed permanently" : "update failed; retrying",
-        {{"bot", one.row.bot}, {"update_id", one.row.id}, {"attempt_count", attempt_count}, {"error", why}});
+        claimed.parsed.kind == update_kind::message || claimed.parsed.kind == update_kind::button_pressed;
+    const auto tr = localizer_for(claimed.parsed, {});
+    log::write(is_abandoned ? log::level::error : log::level::warning,
+        is_abandoned ? "update failed permanently" : "update failed; retrying",
+        {{"bot", claimed.row.bot}, {"update_id", claimed.row.id}, {"attempt_count", attempt_count},
+            {"error", reason}});
     try {
-        if (is_given_up) {
+        if (is_abandoned) {
             update_result out;
-            out.bot = one.row.bot;
-            out.chat_id = one.row.chat_id;
-            out.update_id = one.row.id;
-            out.failure = why.empty() ? "no reason given" : why;
+            out.bot = claimed.row.bot;
+            out.chat_id = claimed.row.chat_id;
+            out.update_id = claimed.row.id;
+            out.failure = reason.empty() ? "no reason given" : reason;
             if (expects_reply)
-                out.messages.push_back(status_reply_for_update(one.row, "failure",
-                    tr.text(say(
+                out.messages.push_back(status_reply_for_update(claimed.row, "failure",
+                    tr.text(msg(
                         "Something went wrong on our end, and we have been notified. Please try again later."))));
             co_await commit_update_result(std::move(out));
             outcome_counter("abandoned").increment();
             co_return true;
         }
-        const auto doubled = settings_.initial_backoff * (1 << std::min(attempt_count - 1, 10));
-        const auto pause = std::min<std::chrono::milliseconds>(doubled, max_backoff);
+        const auto backoff = settings_.initial_backoff * (1 << std::min(attempt_count - 1, 10));
+        const auto pause = std::min<std::chrono::milliseconds>(backoff, max_backoff);
         const bool notify = is_waiting_for_others && expects_reply && attempt_count == 2;
-        const auto late = status_reply_for_update(one.row, "late",
-            tr.text(say("This is taking longer than usual. I will reply as soon as I can.")));
+        const auto delay_notice = status_reply_for_update(claimed.row, "late",
+            tr.text(msg("This is taking longer than usual. I will reply as soon as I can.")));
         co_await ctx_.db.transact([&](db::transaction& tx) {
-            postpone_update(tx, settings_.instance, one.row, pause);
+            postpone_update(tx, settings_.instance, claimed.row, pause);
             if (notify)
-                telegram_bot::enqueue_messages(tx, {late});
+                telegram_bot::enqueue_messages(tx, {delay_notice});
         });
         outcome_counter("postponed").increment();
     }
@@ -351,43 +352,45 @@ const bot* dispatcher::find_bot(const std::string& name) const
     return &*std::ranges::find(ctx_.bots, name, &bot::name);
 }
 
-texts::localizer dispatcher::localizer_for(const update& update, const identity& who) const
+texts::localizer dispatcher::localizer_for(const update& update, const identity& sender_identity) const
 {
-    texts::user_locale to;
-    to.language = language_of(update.from, who);
-    if (who.account)
-        to = who.account->locale;
-    return {ctx_.texts, to};
+    texts::user_locale locale;
+    locale.language = language_of(update.from, sender_identity);
+    if (sender_identity.account)
+        locale = sender_identity.account->locale;
+    return {ctx_.texts, locale};
 }
 
 // --- Batches -------------------------------------------------------------------------------------------
 
-async::task<void> dispatcher::identify_senders(std::vector<identity_lookup*> all)
+async::task<void> dispatcher::identify_senders(std::vector<identity_lookup*> lookups)
 {
-    std::vector<update_sender> asked;
-    for (const auto* r : all)
-        asked.push_back(r->who);
-    auto found =
-        co_await ctx_.db.transact([&asked](db::transaction& tx) { return identify_users(tx, asked); });
-    for (std::size_t i = 0; i < all.size(); ++i)
-        all[i]->found = std::move(found[i]);
+    std::vector<update_sender> senders;
+    for (const auto* r : lookups)
+        senders.push_back(r->sender);
+    auto identities =
+        co_await ctx_.db.transact([&senders](db::transaction& tx) { return identify_users(tx, senders); });
+    for (std::size_t i = 0; i < lookups.size(); ++i)
+        lookups[i]->result = std::move(identities[i]);
 }
 
-async::task<void> dispatcher::commit_update_result(update_result done)
+async::task<void> dispatcher::commit_update_result(update_result result)
 {
-    co_await results_.add(&done);
+    co_await results_.add(&result);
 }
 
 // When nobody knows whether the commit happened, the updates are written again: a finished update has no owner any
 // more, so the second write changes nothing.
-async::task<void> dispatcher::commit_batch(std::vector<const update_result*> all)
+async::task<void> dispatcher::commit_batch(std::vector<const update_result*> results)
 {
-    const auto body = [&](db::transaction& tx) { return commit_update_results(tx, settings_.instance, all); };
+    const auto body = [&](db::transaction& tx) {
+        return commit_update_results(tx, settings_.instance, results);
+    };
     base::backoff pause;
     while (true) {
         try {
-            const bool more = co_await ctx_.db.transact(body);
-            if (more)
+            const bool has_more = co_await ctx_.db.transact(body);
+            if (has_more)
                 wake();
             co_return;
         }

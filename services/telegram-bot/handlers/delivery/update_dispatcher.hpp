@@ -51,7 +51,7 @@ public:
     dispatcher(async::executor ex, bot_context& ctx, handler_lookup find, dispatcher_settings settings);
     ~dispatcher() override;
 
-    std::string_view name() const override { return "turns"; }
+    std::string_view name() const override { return "dispatcher"; }
     async::task<void> start() override;
     async::task<void> stop() override; // lets the updates that have begun end
     async::health check() const override;
@@ -59,8 +59,8 @@ public:
     // The name under which new updates may be stored as claimed and then passed to dispatch(); empty while the
     // dispatcher is full.
     std::string claim_owner() const;
-    void dispatch(std::vector<claimed_update> all); // in their order
-    void wake() { inbox_.wake(); }                  // other updates wait in the inbox
+    void dispatch(std::vector<claimed_update> updates); // in their order
+    void wake() { inbox_.wake(); }                      // other updates wait in the inbox
 
 private:
     struct identity_lookup;
@@ -69,16 +69,16 @@ private:
     std::size_t refill_threshold() const { return settings_.max_concurrent_chats * 3 / 4; }
     async::task<std::chrono::microseconds> claim_and_dispatch_updates();
     async::task<std::chrono::microseconds> renew_claims();
-    async::task<void> handle_chat_updates(std::vector<claimed_update> all);
-    async::task<bool> handle_update(claimed_update& one);
-    async::task<update_result> run_handler(claimed_update& one);
+    async::task<void> handle_chat_updates(std::vector<claimed_update> updates);
+    async::task<bool> handle_update(claimed_update& claimed);
+    async::task<update_result> run_handler(claimed_update& claimed);
     async::task<update_result> run_without_reply(const bot& app, const update& incoming, update_result out);
     async::task<bool> handle_failure(
-        const claimed_update& one, const std::string& why, bool is_waiting_for_others);
-    async::task<void> commit_update_result(update_result done);
-    async::task<void> identify_senders(std::vector<identity_lookup*> all);
-    async::task<void> commit_batch(std::vector<const update_result*> all);
-    texts::localizer localizer_for(const update& update, const identity& who) const;
+        const claimed_update& claimed, const std::string& reason, bool is_waiting_for_others);
+    async::task<void> commit_update_result(update_result result);
+    async::task<void> identify_senders(std::vector<identity_lookup*> lookups);
+    async::task<void> commit_batch(std::vector<const update_result*> results);
+    texts::localizer localizer_for(const update& update, const identity& sender_identity) const;
     const bot* find_bot(const std::string& name) const;
 
     bot_context& ctx_;
@@ -86,7 +86,7 @@ private:
     dispatcher_settings settings_;
     std::vector<std::string> bots_;
     // Without batches, 2 cores give 600 replies a second instead of 2,600.
-    async::batcher<identity_lookup*> people_;
+    async::batcher<identity_lookup*> identity_lookups_;
     // Without batches, 2 cores give 1,100 replies a second instead of 2,600.
     async::batcher<const update_result*> results_;
     chat_cursor position_;

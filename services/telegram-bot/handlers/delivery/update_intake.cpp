@@ -43,12 +43,12 @@ update_intake::update_intake(
     : telegram_(telegram), payments_(payments), dispatcher_(dispatcher), calls_(std::move(ex))
 {}
 
-void update_intake::answer_urgent_queries(const std::string& bot, const std::vector<received_update>& all)
+void update_intake::answer_urgent_queries(const std::string& bot, const std::vector<received_update>& updates)
 {
     static auto& received_count =
         metrics::get_counter("coursegate_telegram_updates_total", "Updates received from Telegram");
-    received_count.increment(static_cast<double>(all.size()));
-    for (const auto& received : all)
+    received_count.increment(static_cast<double>(updates.size()));
+    for (const auto& received : updates)
         if (received.parsed.kind == update_kind::button_pressed) {
             auto body = [this, bot, id = received.parsed.query_id] { return answer_callback_query(bot, id); };
             calls_.spawn("answer callback query", std::move(body));
@@ -75,28 +75,28 @@ async::task<void> update_intake::answer_callback_query(std::string bot, std::str
 }
 
 std::vector<new_update> update_intake::updates_to_store(
-    const std::string& bot, const std::vector<received_update>& all)
+    const std::string& bot, const std::vector<received_update>& updates)
 {
     std::vector<new_update> out;
-    for (const auto& r : all)
+    for (const auto& r : updates)
         if (needs_handler(r.parsed))
             out.push_back({r.parsed.id, r.parsed.chat_id, r.json, payment_side_effect(bot, r.parsed)});
     return out;
 }
 
 void update_intake::dispatch_claimed(
-    const std::string& bot, std::vector<received_update> all, const stored_updates& how)
+    const std::string& bot, std::vector<received_update> updates, const stored_updates& stored)
 {
-    std::vector<claimed_update> ours;
-    for (auto& received : all)
-        if (how.claimed.contains(received.parsed.id)) {
-            claimed_update one;
-            one.row = {bot, received.parsed.id, received.parsed.chat_id, {}, 0, base::now()};
-            one.parsed = std::move(received.parsed);
-            ours.push_back(std::move(one));
+    std::vector<claimed_update> claimed_updates;
+    for (auto& received : updates)
+        if (stored.claimed.contains(received.parsed.id)) {
+            claimed_update claimed;
+            claimed.row = {bot, received.parsed.id, received.parsed.chat_id, {}, 0, base::now()};
+            claimed.parsed = std::move(received.parsed);
+            claimed_updates.push_back(std::move(claimed));
         }
-    dispatcher_.dispatch(std::move(ours));
-    if (how.has_unclaimed)
+    dispatcher_.dispatch(std::move(claimed_updates));
+    if (stored.has_unclaimed)
         dispatcher_.wake();
 }
 

@@ -21,22 +21,22 @@ public:
     update_intake(
         async::executor ex, telegram_client& telegram, checkout_handler& payments, dispatcher& dispatcher);
 
-    std::string_view name() const override { return "reception"; }
+    std::string_view name() const override { return "update-intake"; }
     async::task<void> start() override { co_return; }
     async::task<void> stop() override { co_await calls_.close(false); }
     async::health check() const override { return {}; }
 
     // The fast path: answers a pressed button, so that its loading indicator stops, and accepts or rejects a checkout.
     // Neither call is retried: a person presses again, and an unanswered checkout fails by itself.
-    void answer_urgent_queries(const std::string& bot, const std::vector<received_update>& all);
+    void answer_urgent_queries(const std::string& bot, const std::vector<received_update>& updates);
 
     // The updates that need a handler, for the inbox. A payment or refund is stored together with its update.
     static std::vector<new_update> updates_to_store(
-        const std::string& bot, const std::vector<received_update>& all);
+        const std::string& bot, const std::vector<received_update>& updates);
 
     // Call after storing. Passes the updates that were claimed for the dispatcher to it.
     void dispatch_claimed(
-        const std::string& bot, std::vector<received_update> all, const stored_updates& how);
+        const std::string& bot, std::vector<received_update> updates, const stored_updates& stored);
 
     std::string claim_owner() const { return dispatcher_.claim_owner(); }
     void wake() { dispatcher_.wake(); }

@@ -37,7 +37,7 @@ webhooks::webhooks(
     async::executor ex, db::pool& db, update_intake& intake, std::map<std::string, std::string> secrets)
     : db_(db), intake_(intake), secrets_(std::move(secrets)),
       calls_(ex, calls_per_transaction,
-          [this](std::vector<call> all) { return store_update_batch(std::move(all)); })
+          [this](std::vector<call> calls) { return store_update_batch(std::move(calls)); })
 {}
 
 std::vector<http::route> webhooks::routes()
@@ -59,9 +59,9 @@ async::task<http::response> webhooks::handle_request(const std::string& bot, con
     if (!has_valid_secret(request, secrets_.at(bot)))
         co_return http::response::error(
             401, "not_authenticated", "This endpoint accepts requests from Telegram only.");
-    std::vector<received_update> all;
+    std::vector<received_update> updates;
     try {
-        all.push_back({parse_update(request.body), request.body});
+        updates.push_back({parse_update(request.body), request.body});
     }
     catch (const std::invalid_argument& error) {
         // Answer 200 anyway: otherwise Telegram repeats the update for a day and holds back the chat's other
@@ -69,13 +69,13 @@ async::task<http::response> webhooks::handle_request(const std::string& bot, con
         log::error("could not parse update", {{"bot", bot}, {"error", error.what()}});
         co_return http::response::text(200, "");
     }
-    intake_.answer_urgent_queries(bot, all);
-    call mine{bot, update_intake::updates_to_store(bot, all)};
-    if (mine.updates.empty())
+    intake_.answer_urgent_queries(bot, updates);
+    call this_call{bot, update_intake::updates_to_store(bot, updates)};
+    if (this_call.updates.empty())
         co_return http::response::text(200, "");
     bool is_stored = true;
     try {
-        co_await calls_.add(std::move(mine));
+        co_await calls_.add(std::move(this_call));
     }
     catch (const base::dependency_down&) {
         is_stored = false;
@@ -86,10 +86,10 @@ async::task<http::response> webhooks::handle_request(const std::string& bot, con
     co_return http::response::text(200, "");
 }
 
-async::task<void> webhooks::store_update_batch(std::vector<call> all)
+async::task<void> webhooks::store_update_batch(std::vector<call> calls)
 {
     std::map<std::string, std::vector<new_update>> by_bot;
-    for (auto& c : all)
+    for (auto& c : calls)
         for (auto& u : c.updates)
             by_bot[c.bot].push_back(std::move(u));
     co_await db_.transact([&by_bot](db::transaction& tx) {

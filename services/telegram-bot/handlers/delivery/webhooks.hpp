@@ -36,7 +36,7 @@ private:
     };
 
     async::task<http::response> handle_request(const std::string& bot, const http::request& request);
-    async::task<void> store_update_batch(std::vector<call> all);
+    async::task<void> store_update_batch(std::vector<call> calls);
 
     db::pool& db_;
     update_intake& intake_;

@@ -81,14 +81,14 @@ async::task<std::chrono::microseconds> membership_worker::process_steps()
     for (const auto& b : ctx_.bots)
         bots.push_back(b.name);
     const auto steps = co_await ctx_.db.transact([&](db::transaction& tx) {
-        auto all = claim_member_steps(tx, bots, capacity);
-        for (const auto& s : all)
-            if (s.step.starts_with("tell_"))
+        auto claimed_steps = claim_member_steps(tx, bots, capacity);
+        for (const auto& s : claimed_steps)
+            if (s.step.starts_with("notify_"))
                 notify_member(tx, ctx_, s);
-        return all;
+        return claimed_steps;
     });
     for (const auto& step : steps)
-        if (!step.step.starts_with("tell_")) {
+        if (!step.step.starts_with("notify_")) {
             ++running_;
             calls_.spawn("channel membership call", [this, step] { return execute_step(step); });
         }

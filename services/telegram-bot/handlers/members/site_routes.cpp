@@ -22,15 +22,16 @@ namespace {
 
 constexpr int members_per_page = 50;
 
-async::task<nlohmann::json> read_own_channels(const site_context& ctx, const site::visitor& who, bool is_page)
+async::task<nlohmann::json> read_own_channels(
+    const site_context& ctx, const site::visitor& viewer, bool is_page)
 {
     co_return co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) {
-        schedule_invite_link_checks(tx, who.user_id);
-        const auto me = find_student_by_id(tx, who.user_id);
-        const site::page_translator tr(ctx.pages, who);
+        schedule_invite_link_checks(tx, viewer.user_id);
+        const auto account = find_student_by_id(tx, viewer.user_id);
+        const site::page_translator tr(ctx.pages, viewer);
         nlohmann::json out{
-            {"has_telegram", me && me->telegram_id != 0}, {"channels", nlohmann::json::array()}};
-        for (const auto& channel : list_own_channels(tx, who.user_id)) {
+            {"has_telegram", account && account->telegram_id != 0}, {"channels", nlohmann::json::array()}};
+        for (const auto& channel : list_own_channels(tx, viewer.user_id)) {
             auto& row = out["channels"].emplace_back(site::json_of(channel));
             if (is_page)
                 row.update({{"is_" + std::string(base::name_of(channel.status)), true},
@@ -42,55 +43,55 @@ async::task<nlohmann::json> read_own_channels(const site_context& ctx, const sit
 
 // With ?item=: the fragment for the confirmation page, or 204 if the person does not have that channel.
 async::task<http::response> own_channels_page(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
-    auto data = co_await read_own_channels(ctx, who, true);
+    auto data = co_await read_own_channels(ctx, viewer, true);
     if (const auto item = request.query.get("item")) {
         for (auto& channel : data["channels"])
             if (channel["channel_id"] == *item) {
                 channel["has_telegram"] = data["has_telegram"];
                 co_return site::to_response(
-                    ctx.pages.render_content("order_channel", channel, reader_of(who)));
+                    ctx.pages.render_content("order_channel", channel, reader_of(viewer)));
             }
         co_return http::response::text(204, "");
     }
     data["is_one"] = data["channels"].size() == 1;
     data["none"] = data["channels"].empty();
-    co_return site::to_response(ctx.pages.render_content("own_channels", data, reader_of(who)));
+    co_return site::to_response(ctx.pages.render_content("own_channels", data, reader_of(viewer)));
 }
 
 async::task<http::response> own_channels_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     site::query_reader(request).reject_unread_fields();
-    const auto found = co_await read_own_channels(ctx, who, false);
-    co_return http::response::json(200, found);
+    const auto channels = co_await read_own_channels(ctx, viewer, false);
+    co_return http::response::json(200, channels);
 }
 
 // Another author's channel is not found, like one that does not exist.
 member_counts load_visible_member_counts(
-    db::transaction& tx, const site::visitor& who, const base::uuid& channel_id)
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& channel_id)
 {
-    const auto found = count_members(tx, channel_id);
-    if (!found || !rights_of(who).can_view(found->course_id))
+    const auto counts = count_members(tx, channel_id);
+    if (!counts || !rights_of(viewer).can_view(counts->course_id))
         throw site::not_found("Channel not found.", "id");
-    return *found;
+    return *counts;
 }
 
-nlohmann::json members_json(db::transaction& tx, const site::visitor& who, const base::uuid& id, int skipped,
-    int limit, bool with_links = false)
+nlohmann::json members_json(db::transaction& tx, const site::visitor& viewer, const base::uuid& id,
+    int skipped, int limit, bool with_links = false)
 {
-    auto out = site::json_of(load_visible_member_counts(tx, who, id));
+    auto out = site::json_of(load_visible_member_counts(tx, viewer, id));
     const auto members = list_members(tx, id, skipped, limit + 1);
     const auto links =
-        with_links ? site::contact_links(tx, who, members, &listed_member::user_id, site::right::sales)
+        with_links ? site::contact_links(tx, viewer, members, &listed_member::user_id, site::right::sales)
                    : site::contact_links();
     const auto shape = [&](const listed_member& member) {
-        auto one = site::json_of(member);
+        auto item = site::json_of(member);
         if (with_links)
             links.add_to(
-                one, member.user_id, member.name.empty() ? std::to_string(member.telegram_id) : member.name);
-        return one;
+                item, member.user_id, member.name.empty() ? std::to_string(member.telegram_id) : member.name);
+        return item;
     };
     const auto next = [&](const listed_member&) { return std::to_string(skipped + limit); };
     out.update(site::list_response("members", members, limit, shape, next));
@@ -98,41 +99,42 @@ nlohmann::json members_json(db::transaction& tx, const site::visitor& who, const
 }
 
 async::task<http::response> members_page(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader query(request);
     const auto skipped = query.offset();
     query.reject_unread_fields();
     auto data = co_await ctx.bot_ctx.db.snapshot([&](db::transaction& tx) {
-        auto out = members_json(tx, who, id, skipped, members_per_page, true);
-        out["audience_actions"] = site::audience_actions(tx, who, "channel_members:" + base::to_string(id));
+        auto out = members_json(tx, viewer, id, skipped, members_per_page, true);
+        out["audience_actions"] =
+            site::audience_actions(tx, viewer, "channel_members:" + base::to_string(id));
         if (auto& actions = out["audience_actions"];
             !actions.is_null() && has_members_without_account(tx, id))
             actions["can_download"] = false; // an export of contacts would omit them
         return out;
     });
     data["channel_id"] = base::to_string(id);
-    data["may_change"] = rights_of(who).can_edit(data["course_id"]);
+    data["may_change"] = rights_of(viewer).can_edit(data["course_id"]);
     data["has_held"] = data["pending_removal_count"] > 0;
     data["has_asking"] = data["join_request_count"] > 0;
     data["is_counted"] = !data["unidentified_member_count"].is_null();
     for (auto& m : data["members"])
         m["is_" + m["status"].get<std::string>()] = true;
-    co_return ctx.render("channel_members", data, who);
+    co_return ctx.render("channel_members", data, viewer);
 }
 
 async::task<http::response> list_members_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
     const auto id = site::path_uuid(request, "id");
     site::query_reader query(request);
     const auto limit = query.limit(members_per_page, 200);
     const auto skipped = query.offset();
     query.reject_unread_fields();
-    const auto found = co_await ctx.bot_ctx.db.snapshot(
-        [&](db::transaction& tx) { return members_json(tx, who, id, skipped, limit); });
-    co_return http::response::json(200, found);
+    const auto result = co_await ctx.bot_ctx.db.snapshot(
+        [&](db::transaction& tx) { return members_json(tx, viewer, id, skipped, limit); });
+    co_return http::response::json(200, result);
 }
 
 // Whether one member, or else all whose removal is held, are removed when they lack access.
@@ -145,56 +147,59 @@ struct member_decision
 
 // Returns how many people the decision concerns.
 int apply_member_decision(
-    db::transaction& tx, const site::visitor& who, const site::actor& by, const member_decision& what)
+    db::transaction& tx, const site::visitor& viewer, const site::actor& by, const member_decision& decision)
 {
-    const auto course_id = load_visible_member_counts(tx, who, what.channel_id).course_id;
-    site::require_can_edit(who, course_id);
-    if (!what.is_managed) // the person stays without access
-        site::require_free_access(who, course_id, "is_managed");
-    const auto before = what.telegram_id
-                            ? set_auto_removal(tx, what.channel_id, *what.telegram_id, what.is_managed)
-                            : std::nullopt;
-    if (what.telegram_id && !before)
+    const auto course_id = load_visible_member_counts(tx, viewer, decision.channel_id).course_id;
+    site::require_can_edit(viewer, course_id);
+    if (!decision.is_managed) // the person stays without access
+        site::require_free_access(viewer, course_id, "is_managed");
+    const auto before = decision.telegram_id ? set_auto_removal(tx, decision.channel_id,
+                                                   *decision.telegram_id, decision.is_managed)
+                                             : std::nullopt;
+    if (decision.telegram_id && !before)
         throw site::not_found("The member was not found or is a channel administrator.", "telegram_id");
-    const int people = before ? 1 : resolve_held_removals(tx, what.channel_id, what.is_managed);
-    const nlohmann::json after{{"is_managed", what.is_managed}, {"people", people}};
+    const int people = before ? 1 : resolve_held_removals(tx, decision.channel_id, decision.is_managed);
+    const nlohmann::json after{{"is_managed", decision.is_managed}, {"people", people}};
     if (people > 0)
         site::write_audit(tx, "telegram-bot", by, "channel_member.decide",
-            "course/" + std::to_string(course_id) + "/channel/" + base::to_string(what.channel_id),
+            "course/" + std::to_string(course_id) + "/channel/" + base::to_string(decision.channel_id),
             {{"is_managed", before.value_or(true)}}, after);
     return people;
 }
 
 async::task<http::response> handle_decision_form(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
-    member_decision what;
-    what.channel_id = site::path_uuid(request, "id");
+    member_decision decision;
+    decision.channel_id = site::path_uuid(request, "id");
     auto form = site::submitted_form(request);
     if (form.text_if_sent("telegram_id"))
-        what.telegram_id = form.id("telegram_id");
-    what.is_managed = site::validate_one_of(form.text("is_managed"), "is_managed", {"yes", "no"}) == "yes";
+        decision.telegram_id = form.id("telegram_id");
+    decision.is_managed =
+        site::validate_one_of(form.text("is_managed"), "is_managed", {"yes", "no"}) == "yes";
     form.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) { apply_member_decision(tx, who, by, what); });
-    co_return http::response::redirect("/admin/channels/" + base::to_string(what.channel_id) + "/members");
+    const auto by = viewer.as_actor(request);
+    co_await ctx.bot_ctx.db.transact(
+        [&](db::transaction& tx) { apply_member_decision(tx, viewer, by, decision); });
+    co_return http::response::redirect(
+        "/admin/channels/" + base::to_string(decision.channel_id) + "/members");
 }
 
 async::task<http::response> member_decision_route(
-    const site_context& ctx, http::request& request, const site::visitor& who)
+    const site_context& ctx, http::request& request, const site::visitor& viewer)
 {
-    member_decision what;
-    what.channel_id = site::path_uuid(request, "id");
+    member_decision decision;
+    decision.channel_id = site::path_uuid(request, "id");
     site::body_reader body(request);
-    what.telegram_id = body.optional_integer("telegram_id");
-    if (body.optional_flag("all_pending_removals").value_or(false) == what.telegram_id.has_value())
+    decision.telegram_id = body.optional_integer("telegram_id");
+    if (body.optional_flag("all_pending_removals").value_or(false) == decision.telegram_id.has_value())
         throw site::invalid("telegram_id", "Specify either telegram_id or all_pending_removals.");
-    what.is_managed = body.flag("is_managed");
+    decision.is_managed = body.flag("is_managed");
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
-            return site::json_response(200, {{"people", apply_member_decision(tx, who, by, what)}});
+            return site::json_response(200, {{"people", apply_member_decision(tx, viewer, by, decision)}});
         });
 }
 

@@ -41,7 +41,7 @@ void attach_to_email(
 }
 
 std::vector<message> attach_to_message(const bot_context& ctx, const texts::localizer& tr,
-    const events::notification_requested& notification, message& to)
+    const events::notification_requested& notification, message& out)
 {
     constexpr std::size_t max_photo_caption = 1024;
     std::vector<message> codes;
@@ -50,12 +50,12 @@ std::vector<message> attach_to_message(const bot_context& ctx, const texts::loca
             codes.push_back({escape_html(truncate_text(caption, 300)), {}, true, ctx.site + *path});
     if (codes.empty() || notification.topic != events::topics::purchases)
         return codes;
-    to.qr_code = codes.front().qr_code;
+    out.qr_code = codes.front().qr_code;
     if (codes.size() > 1)
-        to.html +=
-            "\n\n" + tr.text(texts::say("This QR code is for {name}. Open the others with the button below."),
+        out.html +=
+            "\n\n" + tr.text(texts::msg("This QR code is for {name}. Open the others with the button below."),
                          {{"name", codes.front().html}});
-    to.html = truncate_html(to.html, max_photo_caption);
+    out.html = truncate_html(out.html, max_photo_caption);
     return {};
 }
 

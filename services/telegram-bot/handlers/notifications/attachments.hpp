@@ -18,8 +18,8 @@ std::string attachments_error(const bot_context& ctx, const events::notification
 // Both leave out what was encrypted with a key that has left SECRET_KEY since.
 void attach_to_email(
     const bot_context& ctx, const events::notification_requested& notification, mail::email_message& email);
-// A purchase is one message, so `to` becomes the caption of its first code. Otherwise returns the images to send below.
+// A purchase is one message, so `out` becomes the caption of its first code. Otherwise returns the images to send below.
 std::vector<message> attach_to_message(const bot_context& ctx, const texts::localizer& tr,
-    const events::notification_requested& notification, message& to);
+    const events::notification_requested& notification, message& out);
 
 } // namespace coursegate::telegram_bot

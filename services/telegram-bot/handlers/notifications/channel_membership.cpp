@@ -23,58 +23,60 @@ constexpr int max_join_buttons = 3;
 
 std::string_view removal_reason_text(std::string_view loss)
 {
-    using texts::say;
-    static constexpr std::array<std::pair<std::string_view, std::string_view>, 9> known{{
-        {"", say("Your access has been restored. Please join again.")},
-        {"ended", say("Your channel access has expired.")},
-        {"refunded", say("Your purchase was refunded.")},
-        {"ticket_gone", say("Access was included with your ticket, which was returned or transferred.")},
-        {"show_over", say("Access was included with an event that has ended.")},
-        {"show_cancelled", say("Access was included with an event that was cancelled.")},
+    using texts::msg;
+    static constexpr std::array<std::pair<std::string_view, std::string_view>, 9> reason_texts{{
+        {"", msg("Your access has been restored. Please join again.")},
+        {"ended", msg("Your channel access has expired.")},
+        {"refunded", msg("Your purchase was refunded.")},
+        {"ticket_gone", msg("Access was included with your ticket, which was returned or transferred.")},
+        {"show_over", msg("Access was included with an event that has ended.")},
+        {"show_cancelled", msg("Access was included with an event that was cancelled.")},
         {"course_closed",
-            say("Access was included with a course that was refunded or is no longer available to you.")},
+            msg("Access was included with a course that was refunded or is no longer available to you.")},
         {"never_had",
-            say("The author has limited the channel to people who purchased or were granted access.")},
+            msg("The author has limited the channel to people who purchased or were granted access.")},
         {"unlinked",
-            say("This Telegram account is no longer linked to your account on the site. Link it again, or "
+            msg("This Telegram account is no longer linked to your account on the site. Link it again, or "
                 "join with your currently linked account.")},
     }};
-    for (const auto& [name, text] : known)
+    for (const auto& [name, text] : reason_texts)
         if (name == loss)
             return text;
-    return say("The author has revoked your access.");
+    return msg("The author has revoked your access.");
 }
 
 events::notification_requested member_notification(
-    const member_step& step, const member_details& news, const std::optional<student>& who)
+    const member_step& step, const member_details& details, const std::optional<student>& account)
 {
-    using texts::say;
+    using texts::msg;
     events::notification_requested notification;
     notification.deduplication_key = std::string(removal_key_prefix) + base::to_string(base::new_uuid());
-    notification.values = {{"channel", news.title}};
-    if (step.step == "tell_loss") {
-        notification.heading = say("You were removed from “{channel}”");
-        notification.text = removal_reason_text(news.access_loss_cause);
+    notification.values = {{"channel", details.title}};
+    if (step.step == "notify_removed") {
+        notification.heading = msg("You were removed from “{channel}”");
+        notification.text = removal_reason_text(details.access_loss_cause);
     }
     else {
-        notification.heading = say("Your request to join “{channel}” is pending");
+        notification.heading = msg("Your request to join “{channel}” is pending");
         notification.text =
-            who ? say("Your account does not have access to this channel. I will approve your request as soon as "
+            account
+                ? msg("Your account does not have access to this channel. I will approve your request as soon as "
                       "it does.")
-                : say("This Telegram account is not linked yet. If you already have access, link your account "
+                : msg("This Telegram account is not linked yet. If you already have access, link your account "
                       "and I will approve your request right away.");
     }
     const auto shop = slices::find_page_by_role(slices::page_role::shop).path;
-    if (step.step == "tell_loss" && (news.access_loss_cause.empty() || news.access_loss_cause == "unlinked"))
-        notification.set_link("/channels", say("My channels"));
-    else if (news.show_path)
-        notification.set_link(*news.show_path, say("View event"));
+    if (step.step == "notify_removed" &&
+        (details.access_loss_cause.empty() || details.access_loss_cause == "unlinked"))
+        notification.set_link("/channels", msg("My channels"));
+    else if (details.show_path)
+        notification.set_link(*details.show_path, msg("View event"));
     else if (shop.empty())
-        notification.set_link("/help", say("Contact support"));
-    else if (news.product_id)
-        notification.set_link(shop + "/" + base::to_string(*news.product_id), say("Buy access"));
+        notification.set_link("/help", msg("Contact support"));
+    else if (details.product_id)
+        notification.set_link(shop + "/" + base::to_string(*details.product_id), msg("Buy access"));
     else
-        notification.set_link(shop + "?course=" + std::to_string(news.course_id), say("Browse products"));
+        notification.set_link(shop + "?course=" + std::to_string(details.course_id), msg("Browse products"));
     return notification;
 }
 
@@ -82,27 +84,29 @@ events::notification_requested member_notification(
 
 void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& step)
 {
-    const auto news = load_member_details(tx, step);
-    if (step.step == "tell_loss" && news.access_loss_cause == "erased") // the user has requested erasure
+    const auto details = load_member_details(tx, step);
+    if (step.step == "notify_removed" &&
+        details.access_loss_cause == "erased") // the user has requested erasure
         return;
-    const auto who = find_student_by_telegram(tx, step.telegram_id);
-    auto notification = member_notification(step, news, who);
-    if (who && step.step == "tell_loss") { // as a notification it goes by email where the bot can't write
+    const auto account = find_student_by_telegram(tx, step.telegram_id);
+    auto notification = member_notification(step, details, account);
+    if (account && step.step == "notify_removed")
+    { // as a notification it goes by email where the bot can't write
         // Members have asked to join, so no limit applies. But an owner can also add people, so a block does.
-        if (has_blocked_course(tx, who->user_id, news.course_id))
+        if (has_blocked_course(tx, account->user_id, details.course_id))
             return;
         notification.is_requested = true;
-        notification.user_id = who->user_id;
-        if (news.course_id != 0)
-            notification.course_id = news.course_id;
+        notification.user_id = account->user_id;
+        if (details.course_id != 0)
+            notification.course_id = details.course_id;
         notification.urgent = true;
         save_notification_request(tx, notification);
         return;
     }
-    auto speaks = who ? who->locale : texts::user_locale();
-    if (!who)
-        speaks.language = texts::preferred_language(news.language_code).value_or(speaks.language);
-    const texts::localizer tr(ctx.texts, speaks);
+    auto locale = account ? account->locale : texts::user_locale();
+    if (!account)
+        locale.language = texts::preferred_language(details.language_code).value_or(locale.language);
+    const texts::localizer tr(ctx.texts, locale);
     new_message outgoing;
     outgoing.bot = step.bot;
     outgoing.chat_id = step.telegram_id;
@@ -111,23 +115,23 @@ void notify_member(db::transaction& tx, const bot_context& ctx, const member_ste
     // A link, because it starts the bot: after a request alone, a bot may write for five minutes only.
     const auto& b = *std::ranges::find(ctx.bots, step.bot, &bot::name);
     const auto linking =
-        url_button(tr.text(texts::say("Link my account")), "https://t.me/" + b.username + "?start=link");
-    if (!who)
+        url_button(tr.text(texts::msg("Link my account")), "https://t.me/" + b.username + "?start=link");
+    if (!account)
         outgoing.content.rows.insert(outgoing.content.rows.begin(), std::vector<button>{linking});
     telegram_bot::enqueue_messages(tx, {outgoing});
 }
 
 void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const base::uuid& user_id,
-    std::optional<std::int64_t> course_id, message& to)
+    std::optional<std::int64_t> course_id, message& out)
 {
-    int added = 0;
+    int button_count = 0;
     for (const auto& channel : list_own_channels(tx, user_id))
         if (channel.link && channel.status == own_channel_status::not_member &&
-            course_id.value_or(channel.course_id) == channel.course_id && added++ < max_join_buttons)
+            course_id.value_or(channel.course_id) == channel.course_id && button_count++ < max_join_buttons)
         {
             const auto label =
-                tr.text(texts::say("Join “{channel}”"), {{"channel", truncate_text(channel.title, 40)}});
-            to.rows.insert(to.rows.begin(), std::vector<button>{url_button(label, *channel.link)});
+                tr.text(texts::msg("Join “{channel}”"), {{"channel", truncate_text(channel.title, 40)}});
+            out.rows.insert(out.rows.begin(), std::vector<button>{url_button(label, *channel.link)});
         }
 }
 
@@ -138,15 +142,15 @@ void add_join_instructions(db::transaction& tx, const bot_context& ctx, const te
     for (const auto& channel : list_own_channels(tx, notification.user_id))
         if (channel.status == own_channel_status::not_member &&
             notification.course_id.value_or(channel.course_id) == channel.course_id)
-            text += tr.text(texts::say("Your Telegram channel: “{channel}”."),
+            text += tr.text(texts::msg("Your Telegram channel: “{channel}”."),
                         {{"channel", prevent_autolinks(channel.title)}}) +
                     "\n";
     if (text.empty())
         return;
     text += tr.text(
-        texts::say("To join, open the link below and continue to Telegram. Our bot will let you in."));
+        texts::msg("To join, open the link below and continue to Telegram. Our bot will let you in."));
     text += (is_main_action ? "\n" : "") +
-            mail::link_paragraph(tr.text(texts::say("Join channel")), ctx.site + "/channels");
+            mail::link_paragraph(tr.text(texts::msg("Join channel")), ctx.site + "/channels");
     email.insert(std::min(email.rfind(mail::footer_separator), email.size()), "\n" + text);
 }
 

@@ -13,13 +13,13 @@ namespace coursegate::telegram_bot {
 // The prefix of the `deduplication_key` of removal notifications.
 inline constexpr std::string_view removal_key_prefix = "channel/";
 
-// Says why a request waits ("tell_wait"), or why the person was removed ("tell_loss"), and how to get access.
+// Says why a request waits ("notify_waiting"), or why the person was removed ("notify_removed"), and how to get access.
 void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& step);
 
 // Adds a button for each channel that the recipient has access to but has not joined; with `course_id`, only
 // for the channels of that course.
 void add_join_buttons(db::transaction& tx, const texts::localizer& tr, const base::uuid& user_id,
-    std::optional<std::int64_t> course_id, message& to);
+    std::optional<std::int64_t> course_id, message& out);
 
 // The same for the text of an email, whose reader may not have linked Telegram yet.
 void add_join_instructions(db::transaction& tx, const bot_context& ctx, const texts::localizer& tr,

@@ -7,23 +7,23 @@
 
 namespace coursegate::telegram_bot {
 
-std::optional<quiet_hours> quiet_hours_of(const subscriber& who)
+std::optional<quiet_hours> quiet_hours_of(const subscriber& recipient)
 {
-    if (!who.quiet_from || !who.quiet_to)
+    if (!recipient.quiet_from || !recipient.quiet_to)
         return std::nullopt;
-    return quiet_hours{*who.quiet_from, *who.quiet_to, who.locale.time_zone};
+    return quiet_hours{*recipient.quiet_from, *recipient.quiet_to, recipient.locale.time_zone};
 }
 
 channel_selector::channel_selector(
-    db::transaction& tx, const bot_context& ctx, const subscriber& who, bool has_mail)
-    : bots_(ctx.bots), by_mail_(has_mail && who.by_email)
+    db::transaction& tx, const bot_context& ctx, const subscriber& recipient, bool has_mail)
+    : bots_(ctx.bots), by_mail_(has_mail && recipient.by_email)
 {
     std::vector<std::string> names;
     for (const auto& b : ctx.bots)
         names.push_back(b.name);
     // Telegram does not let a bot start a chat.
-    if (who.by_telegram && who.telegram_id != 0 && !names.empty())
-        reachable_bots_ = bots_reaching_user(tx, names, who.telegram_id);
+    if (recipient.by_telegram && recipient.telegram_id != 0 && !names.empty())
+        reachable_bots_ = bots_reaching_user(tx, names, recipient.telegram_id);
 }
 
 std::optional<std::string> channel_selector::channel_for(
@@ -37,12 +37,12 @@ std::optional<std::string> channel_selector::channel_for(
     return by_mail_ ? std::optional(std::string()) : std::nullopt;
 }
 
-void enqueue_notification(db::transaction& tx, const subscriber& who, new_notification notification,
-    message by_telegram, email_text by_mail, std::vector<message> below, const base::keyring* keys)
+void enqueue_notification(db::transaction& tx, const subscriber& recipient, new_notification notification,
+    message by_telegram, email_text by_mail, std::vector<message> extra_messages, const base::keyring* keys)
 {
-    notification.user_id = who.user_id;
+    notification.user_id = recipient.user_id;
     if (notification.bot.empty()) {
-        notification.language = who.locale.language;
+        notification.language = recipient.locale.language;
         notification.subject = std::move(by_mail.subject);
         notification.text = std::move(by_mail.text);
     }
@@ -50,21 +50,21 @@ void enqueue_notification(db::transaction& tx, const subscriber& who, new_notifi
         return;
     new_message outgoing;
     outgoing.bot = notification.bot;
-    outgoing.chat_id = who.telegram_id; // a private chat's id is the person's id
+    outgoing.chat_id = recipient.telegram_id; // a private chat's id is the person's id
     outgoing.priority = notification.is_bulk ? message_priority::broadcast : message_priority::notification;
-    below.insert(below.begin(), std::move(by_telegram));
-    for (std::size_t i = 0; i < below.size(); ++i) {
+    extra_messages.insert(extra_messages.begin(), std::move(by_telegram));
+    for (std::size_t i = 0; i < extra_messages.size(); ++i) {
         outgoing.key =
             notification_message_key(notification.id) +
             (i == 0 ? ""
                     : "/" + std::to_string(i)); // the first message determines the notification's outcome
-        outgoing.content = std::move(below[i]);
+        outgoing.content = std::move(extra_messages[i]);
         encrypt_message_secret(outgoing, keys);
         enqueue_messages(tx, {outgoing});
         if (notification.until)
             set_message_expiry(tx, outgoing, *notification.until);
-        if (const auto quiet = notification.is_urgent ? std::nullopt : quiet_hours_of(who)) {
-            const auto next = next_quiet_time(*quiet, who.now);
+        if (const auto quiet = notification.is_urgent ? std::nullopt : quiet_hours_of(recipient)) {
+            const auto next = next_quiet_time(*quiet, recipient.now);
             set_quiet_period(tx, outgoing, next.from, next.until);
         }
     }

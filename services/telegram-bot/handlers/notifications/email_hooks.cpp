@@ -32,8 +32,8 @@ mail::queue_hooks email_queue_hooks(const bot_context& ctx)
             attach_to_email(ctx, *request, email);
         return email;
     };
-    out.on_finished = [](db::transaction& tx, const mail::queued_email& email, mail::final_status how) {
-        return [delivered = record_email_outcome(tx, email.id, how)] { record_metrics(delivered); };
+    out.on_finished = [](db::transaction& tx, const mail::queued_email& email, mail::final_status status) {
+        return [delivered = record_email_outcome(tx, email.id, status)] { record_metrics(delivered); };
     };
     return out;
 }

@@ -10,31 +10,31 @@ namespace {
 void send_expiry_reminder(
     db::transaction& tx, const bot_context& ctx, bool has_mail, const expiry_reminder& reminder)
 {
-    const auto who = load_subscriber(tx, reminder.user_id);
-    const auto quiet = quiet_hours_of(who);
-    if (!who.has_account || (quiet && quiet_until(*quiet, who.now)))
+    const auto recipient = load_subscriber(tx, reminder.user_id);
+    const auto quiet = quiet_hours_of(recipient);
+    if (!recipient.has_account || (quiet && quiet_until(*quiet, recipient.now)))
         return;
-    const auto bot = channel_selector(tx, ctx, who, has_mail)
+    const auto bot = channel_selector(tx, ctx, recipient, has_mail)
                          .channel_for(reminder.course_id, reminder.has_telegram_failed);
-    if (!bot || who.has_muted(events::topics::expiry))
+    if (!bot || recipient.has_muted(events::topics::expiry))
         return record_unreachable(tx, reminder);
     // An author can move the end again and again.
     const auto deduplication_key =
         "closing/" + std::to_string(reminder.course_id) + "/" + base::to_iso8601(reminder.closes_at);
     const auto admitted = check_sender_limits(
         tx, {reminder.user_id, deduplication_key, reminder.course_id, unsolicited_kind::video});
-    if (!admitted.dropped.empty())
+    if (!admitted.drop_reason.empty())
         return record_unreachable(tx, reminder);
-    const texts::localizer tr(ctx.texts, who.locale, who.now);
-    const expiring_course what{reminder.title, reminder.closes_at};
+    const texts::localizer tr(ctx.texts, recipient.locale, recipient.now);
+    const expiring_course course{reminder.title, reminder.closes_at};
     new_notification notification;
     notification.id = reminder.notification_id;
     notification.bot = *bot;
-    auto by_telegram = expiry_message(ctx, tr, what);
-    auto by_mail = expiry_email(ctx, tr, what);
+    auto by_telegram = expiry_message(ctx, tr, course);
+    auto by_mail = expiry_email(ctx, tr, course);
     if (admitted.token)
         add_block_sender_link(ctx, tr, *admitted.token, by_telegram, by_mail);
-    enqueue_notification(tx, who, notification, std::move(by_telegram), std::move(by_mail));
+    enqueue_notification(tx, recipient, notification, std::move(by_telegram), std::move(by_mail));
 }
 
 } // namespace

@@ -67,20 +67,20 @@ bool overrides_channel_settings(const events::notification_requested& event)
 // A support reply goes to the chat in which the question was asked. Otherwise Telegram comes first, as for all
 // notifications. If no enabled channel reaches the person, an urgent notification or a receipt also uses the channels
 // that they have switched off.
-std::optional<std::string> choose_channel(db::transaction& tx, const bot_context& ctx, subscriber who,
+std::optional<std::string> choose_channel(db::transaction& tx, const bot_context& ctx, subscriber recipient,
     bool has_mail, const notification_request& request)
 {
     if (const auto question = find_question_message(tx, request.event.deduplication_key);
-        question && question->is_answer && !request.has_telegram_failed && who.telegram_id != 0 &&
+        question && question->is_answer && !request.has_telegram_failed && recipient.telegram_id != 0 &&
         std::ranges::count(ctx.bots, question->bot, &bot::name) > 0)
         return question->bot;
-    auto found = channel_selector(tx, ctx, who, has_mail)
-                     .channel_for(request.event.course_id, request.has_telegram_failed);
-    if (found || !overrides_channel_settings(request.event))
-        return found;
-    who.by_telegram = true;
-    who.by_email = who.has_email;
-    return channel_selector(tx, ctx, who, has_mail)
+    auto channel = channel_selector(tx, ctx, recipient, has_mail)
+                       .channel_for(request.event.course_id, request.has_telegram_failed);
+    if (channel || !overrides_channel_settings(request.event))
+        return channel;
+    recipient.by_telegram = true;
+    recipient.by_email = recipient.has_email;
+    return channel_selector(tx, ctx, recipient, has_mail)
         .channel_for(request.event.course_id, request.has_telegram_failed);
 }
 
@@ -101,37 +101,37 @@ void add_order_actions(db::transaction& tx, const bot_context& ctx, const texts:
 void append_support_message(
     const texts::localizer& tr, const question_message& question, message& by_telegram, email_text& by_mail)
 {
-    const auto asked = truncate_text(question.first_text, 200);
-    auto text = question.is_answer ? "<i>" + escape_html(asked) + "</i>\n\n" : std::string();
+    const auto question_excerpt = truncate_text(question.first_text, 200);
+    auto text = question.is_answer ? "<i>" + escape_html(question_excerpt) + "</i>\n\n" : std::string();
     text += (question.writer.empty() ? "" : bold_title_html(question.writer) + "\n") +
             (question.is_answer ? support_reply_html(question.text) : escape_html(question.text));
     const auto heading_end = by_telegram.html.find("\n\n");
     if (question.is_answer) // in the chat, only the button continues the conversation
         by_telegram.html.replace(heading_end, std::string::npos,
             "\n\n" +
-                translate_html(tr, texts::say("If anything is still unclear, tap “Send another message”.")));
+                translate_html(tr, texts::msg("If anything is still unclear, tap “Send another message”.")));
     by_telegram.html.insert(heading_end, "\n\n" + text);
-    const auto reply = question.is_answer ? callback_button(tr.text(texts::say("Send another message")),
+    const auto reply = question.is_answer ? callback_button(tr.text(texts::msg("Send another message")),
                                                 "ask_more_" + encode_short_uuid(question.question_id))
-                                          : callback_button(tr.text(texts::say("Reply here")),
+                                          : callback_button(tr.text(texts::msg("Reply here")),
                                                 "reply_" + encode_short_uuid(question.question_id));
     by_telegram.rows.insert(by_telegram.rows.begin(), std::vector<button>{reply});
     const auto signed_text = (question.writer.empty() ? "" : prevent_autolinks(question.writer) + ":\n") +
                              (question.is_answer ? question.text : prevent_autolinks(question.text));
-    by_mail.text = (question.is_answer ? "> " + prevent_autolinks(asked) + "\n\n" : "") + signed_text +
-                   "\n\n" + by_mail.text;
+    by_mail.text = (question.is_answer ? "> " + prevent_autolinks(question_excerpt) + "\n\n" : "") +
+                   signed_text + "\n\n" + by_mail.text;
 }
 
-void queue_requested_notification(db::transaction& tx, const bot_context& ctx, const subscriber& who,
+void queue_requested_notification(db::transaction& tx, const bot_context& ctx, const subscriber& recipient,
     const notification_request& request, const std::optional<unsolicited_notification>& unsolicited,
     const std::string& bot, bool is_quiet)
 {
     const auto admitted = unsolicited ? check_sender_limits(tx, *unsolicited) : admission{};
-    if (!admitted.dropped.empty()) {
-        drop_notification_request(tx, request.event, admitted.dropped);
+    if (!admitted.drop_reason.empty()) {
+        drop_notification_request(tx, request.event, admitted.drop_reason);
         return;
     }
-    const texts::localizer tr(ctx.texts, who.locale, who.now);
+    const texts::localizer tr(ctx.texts, recipient.locale, recipient.now);
     auto by_telegram = notification_as_message(ctx, tr, request.event);
     auto by_mail = notification_as_email(ctx, tr, request.event);
     if (const auto m = find_question_message(tx, request.event.deduplication_key)) {
@@ -143,7 +143,7 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     const auto offered =
         choose_opt_out(request.event.effective_topic(), admitted.token.has_value(), admitted.is_student);
     if (offered == opt_out::settings) // an email has the link in its footer
-        by_telegram.html += "\n\n" + translate_html(tr, texts::say("Notification settings: /notify"));
+        by_telegram.html += "\n\n" + translate_html(tr, texts::msg("Notification settings: /notify"));
     else if (offered == opt_out::block_sender)
         add_block_sender_link(ctx, tr, *admitted.token, by_telegram, by_mail);
     new_notification notification;
@@ -156,8 +156,8 @@ void queue_requested_notification(db::transaction& tx, const bot_context& ctx, c
     if (request.event.deduplication_key.starts_with(removal_key_prefix)) // access often ends at midnight
         by_telegram.is_silent = is_quiet;
     auto qr_images = attach_to_message(ctx, tr, request.event, by_telegram);
-    enqueue_notification(
-        tx, who, notification, std::move(by_telegram), std::move(by_mail), std::move(qr_images), ctx.keys);
+    enqueue_notification(tx, recipient, notification, std::move(by_telegram), std::move(by_mail),
+        std::move(qr_images), ctx.keys);
     link_request_to_notification(tx, request.event, notification.id);
 }
 
@@ -173,27 +173,27 @@ async::task<events::verdict> on_notification_requested::operator()(
 }
 
 bool send_requested_notifications(
-    db::transaction& tx, const bot_context& ctx, const subscriber& who, bool has_mail, bool is_quiet)
+    db::transaction& tx, const bot_context& ctx, const subscriber& recipient, bool has_mail, bool is_quiet)
 {
-    bool some_wait = false;
-    for (auto& request : list_pending_requests(tx, who.user_id)) {
+    bool has_deferred = false;
+    for (auto& request : list_pending_requests(tx, recipient.user_id)) {
         const auto unsolicited = as_unsolicited(tx, request.event);
         if (unsolicited) // an author cannot override the recipient's quiet hours and opt-outs
             request.event.urgent = false;
-        if (!who.has_account)
+        if (!recipient.has_account)
             drop_notification_request(tx, request.event, "account not found");
-        else if (who.has_muted(request.event.effective_topic()))
+        else if (recipient.has_muted(request.event.effective_topic()))
             drop_notification_request(tx, request.event, "topic is turned off");
-        else if (request.event.until && *request.event.until <= who.now)
+        else if (request.event.until && *request.event.until <= recipient.now)
             drop_notification_request(tx, request.event, "notification expired");
         else if (is_quiet && !request.event.urgent)
-            some_wait = true;
-        else if (const auto bot = choose_channel(tx, ctx, who, has_mail, request))
-            queue_requested_notification(tx, ctx, who, request, unsolicited, *bot, is_quiet);
+            has_deferred = true;
+        else if (const auto bot = choose_channel(tx, ctx, recipient, has_mail, request))
+            queue_requested_notification(tx, ctx, recipient, request, unsolicited, *bot, is_quiet);
         else
             drop_notification_request(tx, request.event, "recipient is unreachable");
     }
-    return some_wait;
+    return has_deferred;
 }
 
 } // namespace coursegate::telegram_bot

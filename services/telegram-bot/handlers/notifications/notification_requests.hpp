@@ -26,6 +26,6 @@ struct on_notification_requested
 // this transaction: a crash before the commit changes nothing, and after it the messages and emails are rows that any
 // instance sends.
 bool send_requested_notifications(
-    db::transaction& tx, const bot_context& ctx, const subscriber& who, bool has_mail, bool is_quiet);
+    db::transaction& tx, const bot_context& ctx, const subscriber& recipient, bool has_mail, bool is_quiet);
 
 } // namespace coursegate::telegram_bot

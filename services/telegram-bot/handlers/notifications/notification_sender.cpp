@@ -132,10 +132,10 @@ struct notification_sender::impl
 
     async::task<microseconds> collect_outcomes()
     {
-        const auto done =
+        const auto results =
             co_await ctx.db.transact([](db::transaction& tx) { return collect_delivery_results(tx); });
-        record_metrics(done.delivered);
-        co_return done.count > 0 ? microseconds(0) : microseconds(db::fallback_interval);
+        record_metrics(results.delivered);
+        co_return results.count > 0 ? microseconds(0) : microseconds(db::fallback_interval);
     }
 
     async::task<microseconds> update_metrics()

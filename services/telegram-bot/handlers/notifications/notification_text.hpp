@@ -45,27 +45,27 @@ struct expiring_course
     base::time_point closes_at{};
 };
 
-// The first ▶ plays `what.next`. If that is not among the announced videos, the first of them gets a ▶ too.
-message unlock_message(const bot_context& ctx, const texts::localizer& tr, const unlock_summary& what);
+// The first ▶ plays `summary.next`. If that is not among the announced videos, the first of them gets a ▶ too.
+message unlock_message(const bot_context& ctx, const texts::localizer& tr, const unlock_summary& summary);
 
 struct email_text
 {
     std::string subject;
     std::string text;
 };
-email_text unlock_email(const bot_context& ctx, const texts::localizer& tr, const unlock_summary& what);
+email_text unlock_email(const bot_context& ctx, const texts::localizer& tr, const unlock_summary& summary);
 
-message expiry_message(const bot_context& ctx, const texts::localizer& tr, const expiring_course& what);
-email_text expiry_email(const bot_context& ctx, const texts::localizer& tr, const expiring_course& what);
+message expiry_message(const bot_context& ctx, const texts::localizer& tr, const expiring_course& course);
+email_text expiry_email(const bot_context& ctx, const texts::localizer& tr, const expiring_course& course);
 
 // Course completion is a separate notification, sent once.
 events::notification_requested completion_notification(
     const base::uuid& user_id, std::int64_t course_id, const std::string& title);
 
 message notification_as_message(
-    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& what);
+    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& notification);
 email_text notification_as_email(
-    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& what);
+    const bot_context& ctx, const texts::localizer& tr, const events::notification_requested& notification);
 
 // Adds the button and the link by which the recipient blocks the notification's sender
 // (storage/unsolicited_notification_limits.hpp).

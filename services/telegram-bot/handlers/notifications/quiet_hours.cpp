@@ -18,10 +18,11 @@ cctz::time_zone load_zone_or_utc(const std::string& name)
 base::time_point local_to_time_point(
     cctz::civil_day day, std::chrono::minutes clock, const cctz::time_zone& zone)
 {
-    const cctz::civil_second wall(day.year(), day.month(), day.day(), 0, static_cast<int>(clock.count()), 0);
-    const auto when = zone.lookup(wall);
+    const cctz::civil_second local_time(
+        day.year(), day.month(), day.day(), 0, static_cast<int>(clock.count()), 0);
+    const auto lookup = zone.lookup(local_time);
     return std::chrono::time_point_cast<base::duration>(
-        when.kind == cctz::time_zone::civil_lookup::SKIPPED ? when.trans : when.post);
+        lookup.kind == cctz::time_zone::civil_lookup::SKIPPED ? lookup.trans : lookup.post);
 }
 
 } // namespace
@@ -29,14 +30,14 @@ base::time_point local_to_time_point(
 std::optional<base::time_point> quiet_until(const quiet_hours& hours, base::time_point now)
 {
     const auto zone = load_zone_or_utc(hours.time_zone);
-    const auto wall = cctz::convert(now, zone);
-    const std::chrono::minutes clock{wall.hour() * 60 + wall.minute()};
+    const auto local_time = cctz::convert(now, zone);
+    const std::chrono::minutes clock{local_time.hour() * 60 + local_time.minute()};
     const bool over_midnight = hours.to < hours.from;
     const bool is_quiet =
         over_midnight ? clock >= hours.from || clock < hours.to : clock >= hours.from && clock < hours.to;
     if (!is_quiet)
         return std::nullopt;
-    const auto day = cctz::civil_day(wall) + (clock >= hours.to ? 1 : 0);
+    const auto day = cctz::civil_day(local_time) + (clock >= hours.to ? 1 : 0);
     return local_to_time_point(day, hours.to, zone);
 }
 

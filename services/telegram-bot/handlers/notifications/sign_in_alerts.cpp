@@ -10,7 +10,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 void queue_sign_in_alerts(db::transaction& tx, const bot_context& ctx)
 {
@@ -18,17 +18,17 @@ void queue_sign_in_alerts(db::transaction& tx, const bot_context& ctx)
     for (const auto& b : ctx.bots)
         names.push_back(b.name);
     for (const auto& alert : list_pending_sign_in_alerts(tx, names)) {
-        const auto reach = bots_reaching_user(tx, names, alert.telegram_id);
-        if (reach.empty())
+        const auto reachable_bots = bots_reaching_user(tx, names, alert.telegram_id);
+        if (reachable_bots.empty())
             continue;
         const texts::localizer tr(ctx.texts, {alert.language, "UTC"});
         new_message outgoing;
-        outgoing.bot = reach.front();
+        outgoing.bot = reachable_bots.front();
         outgoing.chat_id = alert.telegram_id;
         outgoing.key = alert.key;
         outgoing.priority = message_priority::notification;
         outgoing.content.html =
-            "🔑 " + tr.text(say("The sign-in methods for your account have changed:")) + "\n";
+            "🔑 " + tr.text(msg("The sign-in methods for your account have changed:")) + "\n";
         for (const auto& change : alert.changes) {
             const texts::values values(change.values.begin(), change.values.end());
             outgoing.content.html += "\n• " + escape_truncated(tr.text(change.text, values));
@@ -36,11 +36,11 @@ void queue_sign_in_alerts(db::transaction& tx, const bot_context& ctx)
         outgoing.content.html +=
             "\n\n" +
             tr.text(
-                say("If this was you, no action is needed. If not, open your profile and remove any sign-in "
+                msg("If this was you, no action is needed. If not, open your profile and remove any sign-in "
                     "methods you do not recognize."));
         if (!ctx.site.empty())
             outgoing.content.rows.push_back(
-                {{tr.text(say("Profile")), button::kind::link, ctx.site + "/profile"}});
+                {{tr.text(msg("Profile")), button::kind::link, ctx.site + "/profile"}});
         telegram_bot::enqueue_messages(tx, {outgoing});
     }
 }

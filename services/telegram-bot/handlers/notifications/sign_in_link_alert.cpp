@@ -8,36 +8,36 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 void notify_sign_in_link(
     db::transaction& tx, const bot_context& ctx, const base::uuid& user_id, const std::string& event)
 {
-    const auto who = load_subscriber(tx, user_id);
+    const auto recipient = load_subscriber(tx, user_id);
     std::vector<std::string> names;
     for (const auto& b : ctx.bots)
         names.push_back(b.name);
-    if (who.telegram_id == 0 || names.empty())
+    if (recipient.telegram_id == 0 || names.empty())
         return; // the gateway notifies them by email, if mail is set up
-    const auto reach = bots_reaching_user(tx, names, who.telegram_id);
-    if (reach.empty())
+    const auto reachable_bots = bots_reaching_user(tx, names, recipient.telegram_id);
+    if (reachable_bots.empty())
         return;
-    const texts::localizer tr(ctx.texts, who.locale);
+    const texts::localizer tr(ctx.texts, recipient.locale);
     new_message outgoing;
-    outgoing.bot = reach.front();
-    outgoing.chat_id = who.telegram_id;
+    outgoing.bot = reachable_bots.front();
+    outgoing.chat_id = recipient.telegram_id;
     outgoing.key = "link_given/" + event;
     outgoing.priority = message_priority::notification;
     outgoing.content.html =
         "🔑 " +
         tr.text(
-            say("Your course team created a one-time sign-in link for your account, valid for 24 hours. If "
+            msg("Your course team created a one-time sign-in link for your account, valid for 24 hours. If "
                 "you requested it, no action is needed.")) +
         "\n\n" +
-        tr.text(say("If you did not, sign out of all devices in your profile and contact the course team."));
+        tr.text(msg("If you did not, sign out of all devices in your profile and contact the course team."));
     if (!ctx.site.empty())
         outgoing.content.rows.push_back(
-            {{tr.text(say("Profile")), button::kind::link, ctx.site + "/profile"}});
+            {{tr.text(msg("Profile")), button::kind::link, ctx.site + "/profile"}});
     telegram_bot::enqueue_messages(tx, {outgoing});
 }
 

@@ -14,7 +14,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_causes = 8;
 constexpr std::size_t max_queues = 8;
@@ -41,33 +41,33 @@ std::string failure_text(
     const texts::localizer& localizer, const std::string& course, const failure_group& failure)
 {
     auto out = "<b>" + escape_truncated(course, 80) + "</b>: " + failure_reason(localizer, failure) + "\n" +
-               localizer.plural(say("{n} video"), say("{n} videos"), failure.videos) + ", " +
-               localizer.plural(say("{n} person waiting"), say("{n} people waiting"), failure.people);
+               localizer.plural(msg("{n} video"), msg("{n} videos"), failure.videos) + ", " +
+               localizer.plural(msg("{n} person waiting"), msg("{n} people waiting"), failure.people);
     if (failure.since)
-        out += ". " + localizer.text(say("Since {when}."), {{"when", localizer.format_time(*failure.since)}});
+        out += ". " + localizer.text(msg("Since {when}."), {{"when", localizer.format_time(*failure.since)}});
     else
         out += ".";
     return out + " " +
            (failure.needs_manual_action || faults::needs_author(failure.reason)
-                   ? localizer.text(say("This needs manual review."))
-                   : localizer.text(say("It will be retried automatically.")));
+                   ? localizer.text(msg("This needs manual review."))
+                   : localizer.text(msg("It will be retried automatically.")));
 }
 
 template <class T>
-std::optional<T> find_by_short_id(const gateway_result<std::vector<T>>& all, const std::string& mark)
+std::optional<T> find_by_short_id(const gateway_result<std::vector<T>>& items, const std::string& short_id)
 {
-    if (all)
-        for (const auto& one : *all)
-            if (one.short_id() == mark)
-                return one;
+    if (items)
+        for (const auto& item : *items)
+            if (item.short_id() == short_id)
+                return item;
     return std::nullopt;
 }
 
 response already_resolved_reply(const update_context& update)
 {
     message reply;
-    reply.html = update.tr.text(say("This problem has already been resolved."));
-    reply.rows.push_back({callback_button(update.tr.text(say("Back")), "staff_problems")});
+    reply.html = update.tr.text(msg("This problem has already been resolved."));
+    reply.rows.push_back({callback_button(update.tr.text(msg("Back")), "staff_problems")});
     return response::edit_or_send(update, std::move(reply));
 }
 
@@ -79,20 +79,20 @@ async::task<response> show_problems(bot_context& ctx, const update_context& upda
     staff_api gateway(ctx.gateway, update.account->user_id);
     const auto failures = co_await gateway.list_failures();
     gateway_result<std::vector<dead_letter_queue>> dead_letters;
-    bool is_broker_away = false;
+    bool is_broker_down = false;
     try {
-        if (rights.repairs)
+        if (rights.repairs_all)
             dead_letters = co_await gateway.list_dead_letters();
     }
     catch (const base::dependency_down&) { // a partial screen is better than none
-        is_broker_away = true;
+        is_broker_down = true;
     }
     std::vector<site::course_title> courses;
-    std::string broken;
+    std::string problem_list;
     std::vector<faults::course_readiness> readiness;
     co_await ctx.db.snapshot([&](db::transaction& tx) {
         courses = site::course_titles(tx, rights.viewable_courses());
-        broken =
+        problem_list =
             format_problem_list(update.tr, faults::read_by_course(tx, faults::readers_for_rights(rights)));
         readiness = faults::load_readiness(tx, rights.viewable_courses());
     });
@@ -101,79 +101,79 @@ async::task<response> show_problems(bot_context& ctx, const update_context& upda
         co_return response::edit_or_send(update, gateway_error_message(tr, failures.error_code));
 
     message reply;
-    reply.html = "<b>" + tr.text(say("Problems")) + "</b>" + format_readiness(tr, readiness);
-    if (!broken.empty())
-        reply.html += "\n" + broken;
+    reply.html = "<b>" + tr.text(msg("Problems")) + "</b>" + format_readiness(tr, readiness);
+    if (!problem_list.empty())
+        reply.html += "\n" + problem_list;
     for (std::size_t i = 0; i < std::min(failures->size(), max_causes); ++i) {
         const auto& failure = (*failures)[i];
         const auto ordinal = std::to_string(i + 1);
         reply.html += "\n\n" + ordinal + ". " +
                       failure_text(tr, site::find_course_title(courses, failure.course_id), failure);
         if (rights.can_repair(failure.course_id))
-            reply.rows.push_back({callback_button("🔁 " + tr.text(say("Retry item {n}"), {{"n", ordinal}}),
+            reply.rows.push_back({callback_button("🔁 " + tr.text(msg("Retry item {n}"), {{"n", ordinal}}),
                 "staff_again_" + failure.short_id())});
     }
-    if (is_broker_away)
+    if (is_broker_down)
         reply.html +=
-            "\n\n" + tr.text(say("The message broker is unreachable, so failed messages are not shown."));
-    else if (failures->empty() && broken.empty() &&
+            "\n\n" + tr.text(msg("The message broker is unreachable, so failed messages are not shown."));
+    else if (failures->empty() && problem_list.empty() &&
              std::ranges::all_of(readiness, &faults::course_readiness::is_ready))
-        reply.html += "\n\n✅ " + tr.text(say("No problems found."));
+        reply.html += "\n\n✅ " + tr.text(msg("No problems found."));
     if (failures->size() > max_causes)
-        reply.html += "\n\n" + tr.text(say("See the site for the full list."));
+        reply.html += "\n\n" + tr.text(msg("See the site for the full list."));
 
     if (dead_letters && !dead_letters->empty()) {
-        reply.html += "\n\n<b>" + tr.text(say("Failed queue messages")) + "</b>";
+        reply.html += "\n\n<b>" + tr.text(msg("Failed queue messages")) + "</b>";
         for (std::size_t i = 0; i < std::min(dead_letters->size(), max_queues); ++i) {
             const auto& queue = (*dead_letters)[i];
             reply.html += "\n" + escape_truncated(queue.queue, 80) + ": " + tr.number(queue.messages);
             reply.rows.push_back({callback_button(
-                "📥 " + tr.text(say("Requeue: {queue}"), {{"queue", truncate_text(queue.queue, 40)}}),
+                "📥 " + tr.text(msg("Requeue: {queue}"), {{"queue", truncate_text(queue.queue, 40)}}),
                 "staff_back_" + queue.short_id())});
         }
     }
-    reply.rows.push_back({callback_button(tr.text(say("Back")), std::string(back_to_admin)),
-        callback_button("🔄 " + tr.text(say("Refresh")), "staff_problems")});
+    reply.rows.push_back({callback_button(tr.text(msg("Back")), std::string(back_to_admin)),
+        callback_button("🔄 " + tr.text(msg("Refresh")), "staff_problems")});
     co_return response::edit_or_send(update, std::move(reply));
 }
 
 // Looks the cause up again by its short id: if it is gone, there is nothing to retry.
 async::task<response> prompt_retry_reason(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
     staff_api gateway(ctx.gateway, update.account->user_id);
-    const auto all = co_await gateway.list_failures();
-    const auto found = find_by_short_id(all, pressed.string_at(2));
+    const auto items = co_await gateway.list_failures();
+    const auto found = find_by_short_id(items, args.string_at(2));
     if (!found)
         co_return already_resolved_reply(update);
-    nlohmann::json known;
-    known["do"] = "again";
-    known["course"] = found->course_id;
-    known["provider_reason"] = found->reason;
-    known["needs_manual_action"] = found->needs_manual_action;
+    nlohmann::json prompt_data;
+    prompt_data["do"] = "again";
+    prompt_data["course"] = found->course_id;
+    prompt_data["provider_reason"] = found->reason;
+    prompt_data["needs_manual_action"] = found->needs_manual_action;
     co_return prompt_for_reason(update,
-        update.tr.plural(say("Unlocking will be retried for {n} video: {why}"),
-            say("Unlocking will be retried for {n} videos: {why}"), found->videos,
+        update.tr.plural(msg("Unlocking will be retried for {n} video: {why}"),
+            msg("Unlocking will be retried for {n} videos: {why}"), found->videos,
             {{"why", failure_reason(update.tr, *found)}}),
-        known);
+        prompt_data);
 }
 
 async::task<response> prompt_redrive_reason(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
     staff_api gateway(ctx.gateway, update.account->user_id);
-    const auto all = co_await gateway.list_dead_letters();
-    const auto found = find_by_short_id(all, pressed.string_at(2));
+    const auto items = co_await gateway.list_dead_letters();
+    const auto found = find_by_short_id(items, args.string_at(2));
     if (!found)
         co_return already_resolved_reply(update);
-    nlohmann::json known;
-    known["do"] = "back";
-    known["queue"] = found->queue;
+    nlohmann::json prompt_data;
+    prompt_data["do"] = "back";
+    prompt_data["queue"] = found->queue;
     co_return prompt_for_reason(update,
-        update.tr.plural(say("{n} message will be requeued to {queue}."),
-            say("{n} messages will be requeued to {queue}."), found->messages,
+        update.tr.plural(msg("{n} message will be requeued to {queue}."),
+            msg("{n} messages will be requeued to {queue}."), found->messages,
             {{"queue", escape_truncated(found->queue)}}),
-        known);
+        prompt_data);
 }
 
 } // namespace coursegate::telegram_bot

@@ -15,7 +15,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::chrono::seconds incident_lease{40}; // another instance takes over after two missed runs
 constexpr std::size_t max_lines = 8;
@@ -60,16 +60,16 @@ void notify_by_email(
     db::transaction& tx, const bot_context& ctx, const incident& incident, const faults::fault& problem)
 {
     const bool is_for_operators = faults::is_visible_to(*problem.kind, "operator");
-    for (const auto& reader : staff_without_chat(tx, course_to_notify(problem), is_for_operators)) {
-        const texts::localizer tr(ctx.texts, {reader.language, reader.time_zone});
+    for (const auto& recipient : staff_without_chat(tx, course_to_notify(problem), is_for_operators)) {
+        const texts::localizer tr(ctx.texts, {recipient.language, recipient.time_zone});
         auto facts = problem.explanation();
         if (!problem.impact().text.empty())
             facts.insert(facts.begin(), problem.impact());
         auto headline = translate(tr, problem.headline());
         if (headline.ends_with('.')) // it is the subject
             headline.pop_back();
-        events::notification_requested notification(events::sender::school(), reader.user_id,
-            "incident/" + std::to_string(incident.incident_id), say("“{course}”: {problem}"),
+        events::notification_requested notification(events::sender::school(), recipient.user_id,
+            "incident/" + std::to_string(incident.incident_id), msg("“{course}”: {problem}"),
             problem.kind->advice, {{"course", title_of(problem)}, {"problem", headline}});
         if (!facts.empty())
             notification.details = translate(tr, facts);
@@ -85,52 +85,52 @@ message incident_message(bot_context& ctx, const texts::localizer& localizer, co
     message out;
     out.html = "🚨 <b>" + escape_truncated(title_of(problem), 120) + "</b>\n" +
                translate(localizer, problem.sentence()) + "\n" +
-               localizer.text(say("Since {when}."),
+               localizer.text(msg("Since {when}."),
                    {{"when", localizer.with_full_dates().format_event_time(incident.started_at)}});
     if (const auto extent = translate(localizer, problem.impact()); !extent.empty())
         out.html += " " + extent;
-    if (const auto why = translate(localizer, problem.explanation()); !why.empty())
-        out.html += "\n\n<i>" + escape_truncated(why, 600) + "</i>";
+    if (const auto explanation = translate(localizer, problem.explanation()); !explanation.empty())
+        out.html += "\n\n<i>" + escape_truncated(explanation, 600) + "</i>";
     out.html += "\n\n" + localizer.text(problem.kind->advice);
-    out.rows.push_back({callback_button("⚠️ " + localizer.text(say("Problems")), "staff_incident")});
+    out.rows.push_back({callback_button("⚠️ " + localizer.text(msg("Problems")), "staff_incident")});
     if (!ctx.site.empty())
         out.rows.back().push_back(
-            url_button(localizer.text(say("Admin area")), ctx.site + problem.help_page_path()));
+            url_button(localizer.text(msg("Admin area")), ctx.site + problem.help_page_path()));
     return out;
 }
 
 message resolved_message(
     const texts::localizer& localizer, const incident& incident, const std::string& title)
 {
-    const std::chrono::duration<double> lasted = incident.recovered_at - incident.started_at;
+    const std::chrono::duration<double> duration = incident.recovered_at - incident.started_at;
     message out;
     out.html = "✅ <b>" + escape_truncated(title, 120) + "</b>\n" +
-               localizer.text(say("Resolved after {time}."),
-                   {{"time", format_short_duration(localizer, lasted.count())}});
+               localizer.text(msg("Resolved after {time}."),
+                   {{"time", format_short_duration(localizer, duration.count())}});
     return out;
 }
 
-new_message message_for_chat(const staff_chat& chat, std::string key, message what)
+new_message message_for_chat(const staff_chat& chat, std::string key, message content)
 {
     new_message out;
     out.bot = chat.bot;
     out.chat_id = chat.chat_id;
     out.key = std::move(key);
     out.priority = message_priority::notification;
-    out.content = std::move(what);
+    out.content = std::move(content);
     return out;
 }
 
 // Picks one bot for each chat: the first bot that serves the course, or else any bot that reaches the chat.
 std::vector<staff_chat> deduplicate_chats(
-    const std::vector<bot>& bots, std::int64_t course_id, const std::vector<staff_chat>& all)
+    const std::vector<bot>& bots, std::int64_t course_id, const std::vector<staff_chat>& candidates)
 {
     std::vector<staff_chat> out;
     std::set<std::int64_t> chats;
-    for (const bool speaks_of_it : {true, false})
+    for (const bool must_serve_course : {true, false})
         for (const auto& b : bots)
-            for (const auto& chat : all)
-                if (b.serves_course(course_id) == speaks_of_it && chat.bot == b.name &&
+            for (const auto& chat : candidates)
+                if (b.serves_course(course_id) == must_serve_course && chat.bot == b.name &&
                     chats.insert(chat.chat_id).second)
                     out.push_back(chat);
     return out;
@@ -148,15 +148,15 @@ void announce_incident(db::transaction& tx, bot_context& ctx, const incident& an
             problem.has_same_key(find_incident_problem(other, now)))
             same_cause.push_back(other);
     notify_by_email(tx, ctx, same_cause.front(), problem);
-    std::set<std::int64_t> told;
+    std::set<std::int64_t> notified_chats;
     for (const auto& other : same_cause)
         for (const auto& chat : chats_of_incident(tx, other.incident_id))
-            told.insert(chat.chat_id);
+            notified_chats.insert(chat.chat_id);
     if (!can_author_help(problem) && !faults::is_visible_to(*problem.kind, "operator"))
         return;
     const auto staff = list_staff_chats(tx, course_to_notify(problem));
     for (const auto& chat : deduplicate_chats(ctx.bots, announced.course_id, staff)) {
-        if (told.contains(chat.chat_id))
+        if (notified_chats.contains(chat.chat_id))
             continue;
         const texts::localizer tr(ctx.texts, chat.locale);
         out.push_back(message_for_chat(
@@ -169,9 +169,9 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
 {
     const auto now = faults::read_by_course(tx, faults::everybody);
     sync_incidents(tx, now);
-    std::vector<new_message> all;
+    std::vector<new_message> messages;
     for (const auto& i : claim_new_incidents(tx))
-        announce_incident(tx, ctx, i, now, all);
+        announce_incident(tx, ctx, i, now, messages);
     for (const auto& i : claim_changed_incidents(tx)) {
         for (const auto& chat : chats_of_incident(tx, i.incident_id)) {
             const texts::localizer localizer(ctx.texts, chat.locale);
@@ -179,11 +179,11 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
                 message_for_chat(chat, incident_message_key(i, chat) + "/" + std::to_string(i.report_count),
                     incident_message(ctx, localizer, i, find_incident_problem(i, now)));
             change.edited_message_key = incident_message_key(i, chat);
-            all.push_back(std::move(change));
+            messages.push_back(std::move(change));
         }
-        announce_incident(tx, ctx, i, now, all); // It may have become one that the author can fix.
+        announce_incident(tx, ctx, i, now, messages); // It may have become one that the author can fix.
     }
-    std::vector<std::pair<staff_chat, incident>> ended;
+    std::vector<std::pair<staff_chat, incident>> resolved_chats;
     const auto resolved = claim_resolved_incidents(tx);
     for (const auto& i : resolved)
         for (const auto& chat : chats_of_incident(tx, i.incident_id)) {
@@ -192,38 +192,38 @@ void sync_and_announce_incidents(db::transaction& tx, bot_context& ctx)
                 i.course_id == 0
                     ? installation
                     : site::find_course_title(site::course_titles(tx, std::vector{i.course_id}), i.course_id);
-            all.push_back(message_for_chat(
+            messages.push_back(message_for_chat(
                 chat, incident_message_key(i, chat) + "/end", resolved_message(localizer, i, title)));
-            ended.emplace_back(chat, i);
+            resolved_chats.emplace_back(chat, i);
         }
     // A course that has kept the old key may have had no alert of its own.
     for (const auto& i : resolved)
         if (faults::is_key_problem(i.kind))
             for (const auto& remaining : list_reported_incidents(tx, i.kind))
-                announce_incident(tx, ctx, remaining, now, all);
-    if (!all.empty())
-        enqueue_messages(tx, all);
-    for (const auto& [c, i] : ended)
+                announce_incident(tx, ctx, remaining, now, messages);
+    if (!messages.empty())
+        enqueue_messages(tx, messages);
+    for (const auto& [c, i] : resolved_chats)
         set_reply_target(tx, c.bot, incident_message_key(i, c) + "/end", incident_message_key(i, c));
 }
 
 } // namespace
 
-std::string format_problem_list(const texts::localizer& localizer, std::vector<faults::fault> all)
+std::string format_problem_list(const texts::localizer& localizer, std::vector<faults::fault> problems)
 {
-    all = faults::merge_by_key(std::move(all));
-    std::erase_if(all, [](const auto& f) { return f.kind->name == "refused"; });
-    const bool has_more = all.size() > max_lines;
-    all.resize(std::min(all.size(), max_lines));
+    problems = faults::merge_by_key(std::move(problems));
+    std::erase_if(problems, [](const auto& f) { return f.kind->name == "refused"; });
+    const bool has_more = problems.size() > max_lines;
+    problems.resize(std::min(problems.size(), max_lines));
     std::string out;
-    for (const auto& problem : all)
+    for (const auto& problem : problems)
         out += "🚨 <b>" + escape_truncated(title_of(problem), 80) +
                "</b>: " + translate(localizer, problem.sentence()) +
-               (problem.since ? " " + localizer.text(say("Since {when}."),
+               (problem.since ? " " + localizer.text(msg("Since {when}."),
                                           {{"when", localizer.format_time(*problem.since)}})
                               : "") +
                "\n";
-    return has_more ? out + localizer.text(say("See the site for the full list.")) + "\n" : out;
+    return has_more ? out + localizer.text(msg("See the site for the full list.")) + "\n" : out;
 }
 
 async::task<void> watch_incidents(bot_context& ctx)

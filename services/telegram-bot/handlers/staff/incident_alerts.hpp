@@ -16,6 +16,6 @@ namespace coursegate::telegram_bot {
 async::task<void> watch_incidents(bot_context& ctx);
 
 // A line of HTML for each of the first problems. Rejected videos are left out: the screens list them by cause.
-std::string format_problem_list(const texts::localizer& tr, std::vector<faults::fault> all);
+std::string format_problem_list(const texts::localizer& tr, std::vector<faults::fault> problems);
 
 } // namespace coursegate::telegram_bot

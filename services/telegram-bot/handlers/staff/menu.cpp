@@ -12,12 +12,11 @@ namespace coursegate::telegram_bot {
 namespace {
 
 using site::right;
-using texts::say;
+using texts::msg;
 
-async::task<response> cancel_prompt(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+async::task<response> cancel_prompt(bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    auto out = co_await show_today_summary(ctx, update, pressed);
+    auto out = co_await show_today_summary(ctx, update, args);
     clear_prompt(out, update);
     co_return out;
 }
@@ -25,11 +24,11 @@ async::task<response> cancel_prompt(
 // For the button below an incident's message. That message must stay, because it updates itself, so the response is a
 // new message.
 async::task<response> send_problems_message(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    auto out = co_await show_problems(ctx, update, pressed);
-    for (auto& one : out.replies)
-        one.edits = 0;
+    auto out = co_await show_problems(ctx, update, args);
+    for (auto& reply : out.replies)
+        reply.edits = 0;
     co_return out;
 }
 
@@ -79,7 +78,7 @@ message today_message(const bot_context& ctx, const texts::localizer& localizer,
         reply.rows.back().push_back(url_button(number + line.label, ctx.site + line.page));
     }
     if (std::ranges::all_of(today.lines, &today_summary::line::is_news))
-        reply.html += "\n✅ " + localizer.text(say("All caught up. Nothing needs your attention."));
+        reply.html += "\n✅ " + localizer.text(msg("All caught up. Nothing needs your attention."));
     return reply;
 }
 
@@ -87,12 +86,12 @@ message today_message(const bot_context& ctx, const texts::localizer& localizer,
 
 async::task<response> handle_staff_menu(bot_context& ctx, const update_context& update)
 {
-    const callback_args pressed(
+    const callback_args args(
         update.update.kind == update_kind::button_pressed ? update.update.data : back_to_admin);
-    const auto screen = find_screen(ctx, pressed.string_at(1));
-    if (auto no = check_staff_access(ctx, update, screen.permission))
-        co_return response::edit_or_send(update, std::move(*no));
-    co_return co_await screen.show(ctx, update, pressed);
+    const auto screen = find_screen(ctx, args.string_at(1));
+    if (auto rejection = check_staff_access(ctx, update, screen.permission))
+        co_return response::edit_or_send(update, std::move(*rejection));
+    co_return co_await screen.show(ctx, update, args);
 }
 
 async::task<response> show_stats(bot_context& ctx, const update_context& update)
@@ -100,7 +99,7 @@ async::task<response> show_stats(bot_context& ctx, const update_context& update)
     auto out = co_await handle_staff_menu(ctx, update);
     if (!check_staff_access(ctx, update, right::students) && !ctx.site.empty()) {
         auto& rows = out.replies.front().content.rows;
-        rows.insert(rows.begin(), std::vector<button>{url_button("📊 " + update.tr.text(say("Analytics")),
+        rows.insert(rows.begin(), std::vector<button>{url_button("📊 " + update.tr.text(msg("Analytics")),
                                       ctx.site + "/admin/analytics")});
     }
     co_return out;
@@ -109,16 +108,16 @@ async::task<response> show_stats(bot_context& ctx, const update_context& update)
 async::task<response> handle_staff_input(bot_context& ctx, const update_context& update)
 {
     // A prompt needs the permission of the screen that asked it; the permission may have been revoked since.
-    const bool is_reason = update.prompt->step == "staff.reason";
+    const bool is_reason_step = update.prompt->step == "staff.reason";
     const auto requested_by =
-        is_reason ? nlohmann::json::parse(update.prompt->data).at("do").get<std::string>() : "find";
-    if (auto no = check_staff_access(ctx, update, find_screen(ctx, requested_by).permission)) {
-        response out(std::move(*no));
+        is_reason_step ? nlohmann::json::parse(update.prompt->data).at("do").get<std::string>() : "find";
+    if (auto rejection = check_staff_access(ctx, update, find_screen(ctx, requested_by).permission)) {
+        response out(std::move(*rejection));
         if (update.account && !update.account->is_locked)
             clear_prompt(out, update);
         co_return out;
     }
-    if (is_reason)
+    if (is_reason_step)
         co_return co_await submit_staff_request(ctx, update);
     co_return co_await show_found_students(ctx, update);
 }
@@ -133,20 +132,20 @@ async::task<response> show_today_summary(bot_context& ctx, const update_context&
     if (today)
         reply = today_message(ctx, tr, *today);
     else // the buttons below may still work
-        reply.html = "<b>" + tr.text(say("Today")) + "</b>";
+        reply.html = "<b>" + tr.text(msg("Today")) + "</b>";
     for (const auto add_buttons : ctx.hooks.on_staff_menu)
         co_await add_buttons(ctx, update, reply);
     if (rights.is_staff())
-        reply.rows.push_back({callback_button("👤 " + tr.text(say("Find a student")), "staff_find"),
-            callback_button("⚠️ " + tr.text(say("Problems")), "staff_problems")});
+        reply.rows.push_back({callback_button("👤 " + tr.text(msg("Find a student")), "staff_find"),
+            callback_button("⚠️ " + tr.text(msg("Problems")), "staff_problems")});
     if (rights.can_edit_any())
-        reply.rows.push_back({callback_button("📣 " + tr.text(say("Message students")), "cast_new"),
-            callback_button("🗂 " + tr.text(say("Recent broadcasts")), "cast_list")});
+        reply.rows.push_back({callback_button("📣 " + tr.text(msg("Message students")), "cast_new"),
+            callback_button("🗂 " + tr.text(msg("Recent broadcasts")), "cast_list")});
     else if (rights.is_staff())
-        reply.rows.push_back({callback_button("🗂 " + tr.text(say("Recent broadcasts")), "cast_list")});
-    reply.rows.push_back({callback_button("🔄 " + tr.text(say("Refresh")), std::string(back_to_admin))});
+        reply.rows.push_back({callback_button("🗂 " + tr.text(msg("Recent broadcasts")), "cast_list")});
+    reply.rows.push_back({callback_button("🔄 " + tr.text(msg("Refresh")), std::string(back_to_admin))});
     if (!ctx.site.empty()) {
-        reply.rows.back().push_back(url_button(tr.text(say("Admin area")), ctx.site + "/admin"));
+        reply.rows.back().push_back(url_button(tr.text(msg("Admin area")), ctx.site + "/admin"));
     }
     co_return response::edit_or_send(update, std::move(reply));
 }

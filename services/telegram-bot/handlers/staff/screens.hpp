@@ -24,39 +24,37 @@ async::task<response> show_stats(
     bot_context& ctx, const update_context& update); // /stats: today, and the way to Analytics
 async::task<response> handle_staff_input(bot_context& ctx, const update_context& update); // prompts "staff.…"
 async::task<response> show_today_summary(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 
 // failed_grants_screen.cpp: what is stuck, by cause, and dead letters
 async::task<response> show_problems(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> prompt_retry_reason(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> prompt_redrive_reason(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 
 // student_lookup.cpp: find a student, and see why a lesson is locked or unlocked
 async::task<response> prompt_student_search(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> show_found_students(
     bot_context& ctx, const update_context& update); // handles the search text
-async::task<response> show_student(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
-async::task<response> show_lessons(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+async::task<response> show_student(bot_context& ctx, const update_context& update, const callback_args& args);
+async::task<response> show_lessons(bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> show_access_details(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 
 // access_and_retry_actions.cpp: changes, each with a reason
 async::task<response> prompt_unlock_reason(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> prompt_lock_reason(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> submit_staff_request(
     bot_context& ctx, const update_context& update); // handles the reason
 async::task<response> use_default_student_text(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> show_request_status(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 
 // support_replies.cpp: the reply to a student's question
 async::task<response> begin_support_reply(
@@ -66,17 +64,17 @@ async::task<response> send_support_reply(bot_context& ctx, const update_context&
 // --- Helpers ---
 
 // The admin area is for staff, in a private chat. Returns the rejection for other people, for staff who must first
-// enable the commands on the site, and for members of a team without the permission `needed`; nullopt if the caller
+// enable the commands on the site, and for members of a team without the permission `required_right`; nullopt if the caller
 // may enter.
 std::optional<message> check_staff_access(
-    const bot_context& ctx, const update_context& update, site::right needed);
-// The courses where a member holds `needed` count as own. The gateway authorises each call to it again.
+    const bot_context& ctx, const update_context& update, site::right required_right);
+// The courses where a member holds `required_right` count as own. The gateway authorises each call to it again.
 site::staff_rights staff_permissions(
-    const update_context& update, site::right needed = site::right::students);
+    const update_context& update, site::right required_right = site::right::students);
 
-// Prompts for a reason for the audit log; `known` describes the pending action.
+// Prompts for a reason for the audit log; `prompt_data` describes the pending action.
 response prompt_for_reason(
-    const update_context& update, const std::string& what, const nlohmann::json& known);
+    const update_context& update, const std::string& question, const nlohmann::json& prompt_data);
 
 // The gateway's rejection in the reader's language, with a "Back" button.
 message gateway_error_message(const texts::localizer& tr, std::string_view refusal);
@@ -84,7 +82,7 @@ message gateway_error_message(const texts::localizer& tr, std::string_view refus
 std::string format_short_duration(const texts::localizer& tr, double seconds);
 // "◀️ Back ▶️" below a list; the page's number, from 0, is appended to `data`.
 std::vector<button> pagination_row(
-    const texts::localizer& tr, const page& here, const std::string& data, std::string back);
+    const texts::localizer& tr, const page& current_page, const std::string& data, std::string back_data);
 
 inline constexpr std::string_view back_to_admin = "staff_today";
 

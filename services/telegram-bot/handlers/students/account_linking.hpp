@@ -7,6 +7,6 @@
 namespace coursegate::telegram_bot {
 
 // Offers the ways to link an account, or says how to finish a sign-in. Ends the active prompt.
-response link_options_reply(const update_context& update, const link_options& there);
+response link_options_reply(const update_context& update, const link_options& options);
 
 } // namespace coursegate::telegram_bot

@@ -5,27 +5,27 @@
 
 namespace coursegate::telegram_bot {
 
-using texts::say;
+using texts::msg;
 
 std::vector<command> student_commands(const integration_hooks& hooks)
 {
-    std::vector<command> all;
+    std::vector<command> commands;
     for (const auto& tab : site::student_tabs())
-        all.push_back({tab.name, tab.title});
+        commands.push_back({tab.name, tab.title});
     const std::vector<command> shortcuts{
-        {"next", say("What to do next")},
-        {"my", say("Unlocked videos")},
-        {"why", say("What is locked, and why")},
-        {"check", say("Refresh my progress from Stepik")},
-        {"site", say("Sign in to the site")},
-        {"notify", say("Notification preferences")},
-        {"lang", say("Language")},
-        {"stop", say("Turn off Telegram notifications")},
+        {"next", msg("What to do next")},
+        {"my", msg("Unlocked videos")},
+        {"why", msg("What is locked, and why")},
+        {"check", msg("Refresh my progress from Stepik")},
+        {"site", msg("Sign in to the site")},
+        {"notify", msg("Notification preferences")},
+        {"lang", msg("Language")},
+        {"stop", msg("Turn off Telegram notifications")},
     };
-    all.insert(all.end(), shortcuts.begin(), shortcuts.end());
-    for (const auto& added : hooks.commands)
-        all.push_back({added.name, added.description});
-    return all;
+    commands.insert(commands.end(), shortcuts.begin(), shortcuts.end());
+    for (const auto& route : hooks.commands)
+        commands.push_back({route.name, route.description});
+    return commands;
 }
 
 } // namespace coursegate::telegram_bot

@@ -10,17 +10,17 @@ namespace coursegate::telegram_bot {
 namespace {
 
 using courses::display_state;
-using texts::say;
+using texts::msg;
 
 outlined_lesson to_outlined_lesson(const courses::visible_lesson& lesson)
 {
     outlined_lesson out;
     out.id = lesson.trail.lesson.id;
     out.title = lesson.trail.lesson.name();
-    out.state = lesson.seen;
-    out.lacks_video = lesson.at == courses::stage::no_video;
+    out.state = lesson.state;
+    out.lacks_video = lesson.stage == courses::stage::no_video;
     out.is_passed = lesson.trail.progress && lesson.trail.progress->passed;
-    if (lesson.seen == display_state::open)
+    if (lesson.state == display_state::open)
         for (const auto& g : lesson.trail.grants)
             out.opened_at = std::max(out.opened_at, g.confirmed_at);
     return out;
@@ -63,23 +63,23 @@ lesson_card build_lesson_card(const texts::localizer& localizer, const courses::
     out.lesson = to_outlined_lesson(lesson);
     out.parts = lesson.trail.media;
     auto explanation = courses::explain_access(
-        localizer, lesson.trail, lesson.at, [&](base::time_point day) { return localizer.format_day(day); },
-        courses::connect_stepik_path);
+        localizer, lesson.trail, lesson.stage,
+        [&](base::time_point day) { return localizer.format_day(day); }, courses::connect_stepik_path);
     out.sentence = std::move(explanation.sentence);
     out.date_note = courses::unlock_date_note(localizer, lesson.trail);
     // Only a locked lesson has an action: an unlocked lesson has buttons, and a lesson being unlocked needs nothing.
-    if (lesson.seen == display_state::locked) {
+    if (lesson.state == display_state::locked) {
         out.action = std::move(explanation.action);
         // Staff get no link here: they open lessons for themselves on a page of the site, reached from the
         // lesson's page.
-        if (lesson.at != courses::stage::teaches)
+        if (lesson.stage != courses::stage::teaches)
             out.link = std::move(explanation.link).value_or("");
         out.to_author = explanation.to_author;
     }
     return out;
 }
 
-outline build_outline(const texts::localizer& localizer, const courses::student_snapshot& all,
+outline build_outline(const texts::localizer& localizer, const courses::student_snapshot& snapshot,
     const courses::student_course& course)
 {
     outline out;
@@ -88,12 +88,12 @@ outline build_outline(const texts::localizer& localizer, const courses::student_
     out.end = courses::access_expiry_text(localizer, course);
     out.stepik_benefit = courses::stepik_benefit_text(localizer, course);
     out.certificate = courses::make_certificate_view(localizer, course.certificate);
-    courses::for_each_lesson(all, course, [&](const courses::visible_lesson& lesson) {
-        const auto& about = lesson.trail.lesson;
-        if (out.modules.empty() || out.modules.back().id != about.module_id) {
+    courses::for_each_lesson(snapshot, course, [&](const courses::visible_lesson& lesson) {
+        const auto& lesson_info = lesson.trail.lesson;
+        if (out.modules.empty() || out.modules.back().id != lesson_info.module_id) {
             auto& m = out.modules.emplace_back();
-            m.id = about.module_id;
-            m.title = module_title(about);
+            m.id = lesson_info.module_id;
+            m.title = module_title(lesson_info);
         }
         auto& m = out.modules.back();
         m.lessons.push_back(to_outlined_lesson(lesson));
@@ -104,7 +104,7 @@ outline build_outline(const texts::localizer& localizer, const courses::student_
 }
 
 std::optional<lesson_card> build_lesson_card(const texts::localizer& localizer,
-    const courses::student_snapshot& all, const courses::student_course& course, std::int64_t lesson_id)
+    const courses::student_snapshot& snapshot, const courses::student_course& course, std::int64_t lesson_id)
 {
     std::optional<lesson_card> out;
     if (!course.syllabus->index_by_lesson.contains(lesson_id))
@@ -112,7 +112,7 @@ std::optional<lesson_card> build_lesson_card(const texts::localizer& localizer,
     const auto shown_id = courses::lesson_or_successor(*course.syllabus, lesson_id);
     std::int64_t module_id = 0;
     std::size_t position = 0;
-    courses::for_each_lesson(all, course, [&](const courses::visible_lesson& lesson) {
+    courses::for_each_lesson(snapshot, course, [&](const courses::visible_lesson& lesson) {
         position = lesson.trail.lesson.module_id == module_id ? position + 1 : 0;
         module_id = lesson.trail.lesson.module_id;
         if (lesson.trail.lesson.id != shown_id)

@@ -70,12 +70,12 @@ struct outline
     const outlined_module* find_module(std::int64_t id) const;
 };
 
-outline build_outline(const texts::localizer& localizer, const courses::student_snapshot& all,
+outline build_outline(const texts::localizer& localizer, const courses::student_snapshot& snapshot,
     const courses::student_course& course);
 
 // Returns nullopt if the course does not have the lesson (any more).
 std::optional<lesson_card> build_lesson_card(const texts::localizer& localizer,
-    const courses::student_snapshot& all, const courses::student_course& course, std::int64_t lesson_id);
+    const courses::student_snapshot& snapshot, const courses::student_course& course, std::int64_t lesson_id);
 
 // The same for a lesson that is already evaluated; the caller sets `position`.
 lesson_card build_lesson_card(const texts::localizer& localizer, const courses::visible_lesson& lesson);

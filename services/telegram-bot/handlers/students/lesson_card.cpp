@@ -14,7 +14,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 using courses::display_state;
-using texts::say;
+using texts::msg;
 
 // The videos of an unlocked lesson, one button each; and the lesson's own page.
 class lesson_links
@@ -25,8 +25,9 @@ public:
         : ctx_(ctx), update_(update), site_(visible.is_own ? ctx.site : std::string()), tr_(update.tr),
           card_(card), is_own_(visible.is_own), is_group_(update.update.is_group),
           in_app_(ctx.has_mini_app && !is_group_), id_(std::to_string(card.lesson.id)),
-          which_(visible.is_in_several_courses(card.lesson.id) ? "?course=" + std::to_string(card.course_id)
-                                                               : "")
+          course_query_(visible.is_in_several_courses(card.lesson.id)
+                            ? "?course=" + std::to_string(card.course_id)
+                            : "")
     {}
 
     void append_button_rows(std::vector<std::vector<button>>& rows) const
@@ -37,7 +38,7 @@ public:
                 rows.push_back({watch_button(part)});
         // Telegram's buttons can't open a mail program, so an email address is in the text, where it can be tapped.
         if (card_.to_author && !card_.link.starts_with("mailto:")) {
-            const auto label = "✉️ " + tr_.text(say("Contact the author"));
+            const auto label = "✉️ " + tr_.text(msg("Contact the author"));
             // Only a student of the course may name one of its lessons.
             const auto ask = make_callback_data("ask", {card_.course_id, is_own_ ? card_.lesson.id : 0});
             rows.push_back(
@@ -50,19 +51,19 @@ public:
                 ctx_, card_.link, (card_.needs_stepik_link() ? "🔗 " : "🛒 ") + card_.action, is_group_)});
         std::vector<button> row;
         const bool is_on_stepik = !card_.link.empty() && !card_.to_author && !card_.leads_to_site();
-        row.push_back(url_button(tr_.text(say("View lesson on Stepik")),
+        row.push_back(url_button(tr_.text(msg("View lesson on Stepik")),
             is_on_stepik ? card_.link : courses::stepik_step_url(card_.lesson.id, {})));
         // Without the Mini App, "watch" leads there already.
         if (!site_.empty() && (in_app_ || !is_open))
             row.push_back(
-                in_app_ ? button{tr_.text(say("In the app")), button::kind::web_app, mini_app_lesson_url()}
-                        : url_button(tr_.text(say("On the site")), lesson_page_url()));
+                in_app_ ? button{tr_.text(msg("In the app")), button::kind::web_app, mini_app_lesson_url()}
+                        : url_button(tr_.text(msg("On the site")), lesson_page_url()));
         rows.push_back(std::move(row));
     }
 
 private:
-    std::string lesson_page_url() const { return site_ + "/lessons/" + id_ + which_; }
-    std::string mini_app_lesson_url() const { return site_ + "/app/lessons/" + id_ + which_; }
+    std::string lesson_page_url() const { return site_ + "/lessons/" + id_ + course_query_; }
+    std::string mini_app_lesson_url() const { return site_ + "/app/lessons/" + id_ + course_query_; }
 
     // The player's URL names no course, so a lesson in several courses links to its own page, which has the
     // player.
@@ -74,7 +75,7 @@ private:
         if (!in_app_)
             out.value =
                 lesson_page_url() + (card_.parts.size() > 1 ? "#part-" + std::to_string(part.part) : "");
-        else if (which_.empty())
+        else if (course_query_.empty())
             out.value = site_ + "/app/watch/" + id_ + "/" + std::to_string(part.part);
         else
             out.value = mini_app_lesson_url();
@@ -86,8 +87,8 @@ private:
         if (!part.title.empty())
             return part.title;
         return card_.parts.size() > 1
-                   ? tr_.text(say("Part {number}"), {{"number", std::to_string(part.part)}})
-                   : tr_.text(say("Watch"));
+                   ? tr_.text(msg("Part {number}"), {{"number", std::to_string(part.part)}})
+                   : tr_.text(msg("Watch"));
     }
 
     const bot_context& ctx_;
@@ -99,36 +100,36 @@ private:
     bool is_group_;
     bool in_app_;
     std::string id_;
-    std::string which_; // the query that names the course, if needed
+    std::string course_query_; // the query that names the course, if needed
 };
 
 // For a person who is not a student of the course: explains why no state is shown, and what to do.
-void add_no_progress_hint(message& to, const update_context& update, const courses::trail_student& student,
+void add_no_progress_hint(message& out, const update_context& update, const courses::trail_student& student,
     std::int64_t course_id, std::int64_t lesson_id)
 {
     if ((!student.stepik_user_id && !student.is_unchecked(course_id)) || student.must_connect_for(course_id))
     {
-        to.html += translate_html(update.tr,
-            update.account ? say("Connect Stepik once so we can see which lessons you have passed.")
-                           : say("Link your account to see your unlocked lessons."));
-        to.rows.push_back({connect_stepik_button(update, lesson_id)});
+        out.html += translate_html(update.tr,
+            update.account ? msg("Connect Stepik once so we can see which lessons you have passed.")
+                           : msg("Link your account to see your unlocked lessons."));
+        out.rows.push_back({connect_stepik_button(update, lesson_id)});
         return;
     }
-    to.rows.push_back({callback_button("🔄 " + update.tr.text(say("Refresh progress")), "check")});
+    out.rows.push_back({callback_button("🔄 " + update.tr.text(msg("Refresh progress")), "check")});
     if (student.is_unchecked(course_id)) {
-        to.html += translate_html(update.tr, say("Checking your progress on Stepik…"));
+        out.html += translate_html(update.tr, msg("Checking your progress on Stepik…"));
         return;
     }
-    to.html += translate_html(update.tr, say("You are not enrolled in this course on Stepik."));
-    to.rows.push_back(
-        {url_button(update.tr.text(say("View course on Stepik")), courses::stepik_course_link(course_id))});
+    out.html += translate_html(update.tr, msg("You are not enrolled in this course on Stepik."));
+    out.rows.push_back(
+        {url_button(update.tr.text(msg("View course on Stepik")), courses::stepik_course_link(course_id))});
 }
 
 message lesson_removed_message(const update_context& update, button next_button)
 {
     message out;
     out.html = translate_html(
-        update.tr, say("This lesson is no longer in the course. The author may have moved or removed it."));
+        update.tr, msg("This lesson is no longer in the course. The author may have moved or removed it."));
     out.rows.push_back({std::move(next_button)});
     return out;
 }
@@ -156,10 +157,10 @@ message lesson_card_message(const bot_context& ctx, const update_context& update
         add_no_progress_hint(out, update, visible.student, card.course_id, card.lesson.id);
     lesson_links(ctx, update, visible, card).append_button_rows(out.rows);
     if (visible.is_own && card.lesson.state == display_state::unlocking)
-        out.rows.push_back({callback_button("🔄 " + update.tr.text(say("Refresh")),
+        out.rows.push_back({callback_button("🔄 " + update.tr.text(msg("Refresh")),
             make_callback_data("lesson", {card.course_id, card.lesson.id}))});
     if (visible.can_refresh_progress() && card.lesson.state == display_state::locked)
-        out.rows.push_back({callback_button("🔄 " + update.tr.text(say("Refresh progress")),
+        out.rows.push_back({callback_button("🔄 " + update.tr.text(msg("Refresh progress")),
             make_callback_data("check", {card.course_id, card.lesson.id}))});
     out.rows.push_back({callback_button("← " + card.module_title,
         make_callback_data("sec", {card.course_id, card.module_id, page_containing(card.position)}))});
@@ -168,13 +169,13 @@ message lesson_card_message(const bot_context& ctx, const update_context& update
 
 async::task<response> show_lesson(bot_context& ctx, const update_context& update)
 {
-    const callback_args pressed(update.update.data);
-    const auto course_id = pressed.number_at(1);
+    const callback_args args(update.update.data);
+    const auto course_id = args.number_at(1);
     const auto visible = co_await find_visible_courses(ctx, update, course_id);
     const auto* course = visible.find_course(update.bot, course_id);
     if (course == nullptr)
         co_return response::edit_or_send(update, course_removed_message(update));
-    if (const auto card = build_lesson_card(update.tr, visible.view, *course, pressed.number_at(2))) {
+    if (const auto card = build_lesson_card(update.tr, visible.view, *course, args.number_at(2))) {
         auto out = lesson_card_message(ctx, update, visible, *card);
         for (const auto add_buttons : ctx.hooks.on_lesson_card)
             co_await add_buttons(ctx, update, *card, out);
@@ -189,47 +190,47 @@ async::task<response> show_lesson_by_id(
     bot_context& ctx, const update_context& update, std::int64_t lesson_id)
 {
     auto visible = co_await find_visible_courses(ctx, update);
-    const auto here = [&] {
+    const auto find_card = [&] {
         std::vector<lesson_card> out;
         for (const auto* c : visible.courses_of(update.bot))
             if (auto card = build_lesson_card(update.tr, visible.view, *c, lesson_id))
                 out.push_back(std::move(*card));
         return out;
     };
-    auto found = here();
+    auto card = find_card();
     const bool was_in_course = std::ranges::any_of(visible.courses_of(update.bot),
         [&](const auto* course) { return course->syllabus->index_by_lesson.contains(lesson_id); });
-    if (found.empty() && visible.is_own) { // not in the student's courses: try the public courses
+    if (card.empty() && visible.is_own) { // not in the student's courses: try the public courses
         visible.view = co_await load_public_courses(ctx.db);
         visible.is_own = false;
-        found = here();
+        card = find_card();
     }
-    if (found.empty() && !visible.student.stepik_user_id && visible.student.unchecked_courses.empty()) {
+    if (card.empty() && !visible.student.stepik_user_id && visible.student.unchecked_courses.empty()) {
         message sign_in; // the course may be one that is not named to visitors
         add_no_progress_hint(sign_in, update, visible.student, 0, lesson_id);
         co_return response(std::move(sign_in));
     }
-    if (found.empty() && visible.why_none)
+    if (card.empty() && visible.no_courses_explanation)
         co_return response(main_menu(ctx, update, visible));
-    if (found.empty() && was_in_course)
+    if (card.empty() && was_in_course)
         co_return response(lesson_removed_message(update, home_button(update)));
     message out;
-    if (found.empty()) {
+    if (card.empty()) {
         out.html = translate_html(update.tr,
-            say("This lesson is not in any of your courses. Enroll in its course on Stepik, and make sure that the same Stepik account is linked here."));
+            msg("This lesson is not in any of your courses. Enroll in its course on Stepik, and make sure that the same Stepik account is linked here."));
         out.rows.push_back({home_button(update)});
         co_return response(std::move(out));
     }
-    if (found.size() == 1) {
-        out = lesson_card_message(ctx, update, visible, found.front());
+    if (card.size() == 1) {
+        out = lesson_card_message(ctx, update, visible, card.front());
         for (const auto add_buttons : ctx.hooks.on_lesson_card)
-            co_await add_buttons(ctx, update, found.front(), out);
+            co_await add_buttons(ctx, update, card.front(), out);
         co_return response(std::move(out));
     }
-    out.html = bold_title_html(found.front().lesson.title) + "\n" +
+    out.html = bold_title_html(card.front().lesson.title) + "\n" +
                translate_html(
-                   update.tr, say("This lesson is in several of your courses. Select a course to continue."));
-    for (const auto& c : found)
+                   update.tr, msg("This lesson is in several of your courses. Select a course to continue."));
+    for (const auto& c : card)
         out.rows.push_back(
             {callback_button(c.course_title, make_callback_data("lesson", {c.course_id, lesson_id}))});
     co_return response(std::move(out));

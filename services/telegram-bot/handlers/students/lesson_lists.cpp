@@ -15,7 +15,7 @@ namespace coursegate::telegram_bot {
 namespace {
 
 using courses::display_state;
-using texts::say;
+using texts::msg;
 
 struct video_entry
 {
@@ -40,11 +40,11 @@ std::vector<video_entry> list_unlocked_videos(const update_context& update, cons
 // Lessons that are locked for the same reason; the first represents them all.
 struct lock_reason
 {
-    courses::stage at;
-    std::string written; // the text for the student from a manual decision
+    courses::stage stage;
+    std::string message_to_student; // the text for the student from a manual decision
     bool has_date = false;
     lesson_card first;
-    std::int64_t others = 0;
+    std::int64_t other_lesson_count = 0;
 };
 
 std::vector<lock_reason> group_lock_reasons(
@@ -52,19 +52,19 @@ std::vector<lock_reason> group_lock_reasons(
 {
     std::vector<lock_reason> out;
     courses::for_each_lesson(visible.view, course, [&](const courses::visible_lesson& lesson) {
-        if (lesson.seen == display_state::open)
+        if (lesson.state == display_state::open)
             return;
-        const auto written =
+        const auto message_to_student =
             lesson.trail.decision ? lesson.trail.decision->message_to_student.value_or("") : std::string();
-        const bool has_date = lesson.trail.current_verdict.not_before.has_value();
-        const auto same = std::find_if(out.begin(), out.end(), [&](const lock_reason& reason) {
-            return reason.at == lesson.at && reason.written == written && reason.has_date == has_date &&
-                   reason.first.lesson.state == lesson.seen;
+        const bool has_date = lesson.trail.verdict.not_before.has_value();
+        const auto same_reason = std::find_if(out.begin(), out.end(), [&](const lock_reason& reason) {
+            return reason.stage == lesson.stage && reason.message_to_student == message_to_student &&
+                   reason.has_date == has_date && reason.first.lesson.state == lesson.state;
         });
-        if (same != out.end())
-            ++same->others;
+        if (same_reason != out.end())
+            ++same_reason->other_lesson_count;
         else
-            out.push_back({lesson.at, written, has_date, build_lesson_card(update.tr, lesson)});
+            out.push_back({lesson.stage, message_to_student, has_date, build_lesson_card(update.tr, lesson)});
     });
     // First the lessons that the student can act on, then those being unlocked.
     std::stable_sort(out.begin(), out.end(), [](const lock_reason& left, const lock_reason& right) {
@@ -84,10 +84,10 @@ std::string lock_reason_text(const update_context& update, const lock_reason& re
         "\n\n" + std::string(lesson_icon(reason.first.lesson)) + " " + escape_html(reason.first.sentence);
     if (!reason.first.action.empty())
         out += "\n👉 " + next_action_text(reason.first);
-    if (reason.others > 0)
+    if (reason.other_lesson_count > 0)
         out += "\n<i>" +
-               escape_html(update.tr.plural(say("{n} more lesson is locked for the same reason."),
-                   say("{n} more lessons are locked for the same reason."), reason.others)) +
+               escape_html(update.tr.plural(msg("{n} more lesson is locked for the same reason."),
+                   msg("{n} more lessons are locked for the same reason."), reason.other_lesson_count)) +
                "</i>";
     return out;
 }
@@ -102,12 +102,12 @@ std::string no_unlocked_videos_text(const update_context& update, const visible_
                 escape_html(courses::explain_closure(update.tr, course->course, *course->closure).sentence);
         else if (const auto since = courses::access_expired_at(*course, update.tr.now()))
             out += (out.empty() ? "" : "\n") +
-                   translate_html(update.tr, say("Access to the videos in “{course}” expired on {date}."),
+                   translate_html(update.tr, msg("Access to the videos in “{course}” expired on {date}."),
                        {{"course", course->course.name()}, {"date", update.tr.format_day(*since)}});
     return !out.empty()
                ? out
                : translate_html(update.tr,
-                     say("No videos are unlocked yet. Pass a lesson on Stepik to unlock its video."));
+                     msg("No videos are unlocked yet. Pass a lesson on Stepik to unlock its video."));
 }
 
 // For a person without known progress: the menu explains why and shows the courses.
@@ -129,12 +129,12 @@ async::task<response> search_lessons(bot_context& ctx, const update_context& upd
     if (!update.account)
         co_return offer_to_send(update, co_await show_link_options(ctx, update));
     message unknown{
-        translate_html(update.tr, say("I am a bot, but I can pass your message on to a person."))};
-    unknown.rows.push_back({callback_button(update.tr.text(say("Help")), "help")});
+        translate_html(update.tr, msg("I am a bot, but I can pass your message on to a person."))};
+    unknown.rows.push_back({callback_button(update.tr.text(msg("Help")), "help")});
     if (length > 100)
         co_return offer_to_send(update, response(std::move(unknown)));
     const auto visible = co_await find_visible_courses(ctx, update);
-    message out{"🔎 " + translate_html(update.tr, say("Lessons that match your message:"))};
+    message out{"🔎 " + translate_html(update.tr, msg("Lessons that match your message:"))};
     for (const auto* course : visible.courses_of(update.bot))
         for (const auto& m : build_outline(update.tr, visible.view, *course).modules)
             for (const auto& lesson : m.lessons)
@@ -146,7 +146,7 @@ async::task<response> search_lessons(bot_context& ctx, const update_context& upd
     if (out.rows.size() > page_size) {
         out.rows.resize(page_size);
         out.html = "🔎 " + translate_html(update.tr,
-                               say("These are the first matches. Add a word to narrow the search."));
+                               msg("These are the first matches. Add a word to narrow the search."));
     }
     out.rows.push_back({home_button(update)});
     co_return response(std::move(out));
@@ -157,23 +157,23 @@ async::task<response> show_my_videos(bot_context& ctx, const update_context& upd
     const auto visible = co_await find_visible_courses(ctx, update);
     if (!visible.is_own)
         co_return co_await no_progress_reply(ctx, update, visible);
-    const auto all = list_unlocked_videos(update, visible);
-    if (all.empty() && find_next_step(update.tr, visible.view, visible.courses_of(update.bot)).renewal)
+    const auto videos = list_unlocked_videos(update, visible);
+    if (videos.empty() && find_next_step(update.tr, visible.view, visible.courses_of(update.bot)).renewal)
         co_return response::edit_or_send(update, main_menu(ctx, update, visible));
     message out;
-    if (all.empty())
+    if (videos.empty())
         out.html = no_unlocked_videos_text(update, visible);
     else
         out.html = "🎬 <b>" +
-                   escape_html(update.tr.plural(say("{n} video unlocked"), say("{n} videos unlocked"),
-                       static_cast<std::int64_t>(all.size()))) +
-                   "</b>\n" + translate_html(update.tr, say("Newest first."));
-    const auto here = paginate(all.size(), callback_args(update.update.data).number_at(1));
-    for (auto i = here.from; i < here.to; ++i)
+                   escape_html(update.tr.plural(msg("{n} video unlocked"), msg("{n} videos unlocked"),
+                       static_cast<std::int64_t>(videos.size()))) +
+                   "</b>\n" + translate_html(update.tr, msg("Newest first."));
+    const auto current_page = paginate(videos.size(), callback_args(update.update.data).number_at(1));
+    for (auto i = current_page.from; i < current_page.to; ++i)
         out.rows.push_back(
-            {callback_button(std::string(lesson_icon(all[i].lesson)) + " " + all[i].lesson.title,
-                make_callback_data("lesson", {all[i].course_id, all[i].lesson.id}))});
-    if (auto pages = page_buttons(here, [](std::int64_t n) { return make_callback_data("my", {n}); });
+            {callback_button(std::string(lesson_icon(videos[i].lesson)) + " " + videos[i].lesson.title,
+                make_callback_data("lesson", {videos[i].course_id, videos[i].lesson.id}))});
+    if (auto pages = page_buttons(current_page, [](std::int64_t n) { return make_callback_data("my", {n}); });
         !pages.empty())
         out.rows.push_back(std::move(pages));
     out.rows.push_back({home_button(update)});
@@ -185,15 +185,15 @@ async::task<response> show_locked_lessons(bot_context& ctx, const update_context
     const auto visible = co_await find_visible_courses(ctx, update);
     if (!visible.is_own)
         co_return co_await no_progress_reply(ctx, update, visible);
-    const auto all = visible.courses_of(update.bot);
+    const auto bot_courses = visible.courses_of(update.bot);
     message out;
-    std::size_t left_out = 0;
-    for (const auto* c : all) {
-        auto heading = all.size() > 1 ? "\n\n📚 " + bold_title_html(c->course.name()) : std::string();
+    std::size_t omitted_count = 0;
+    for (const auto* c : bot_courses) {
+        auto heading = bot_courses.size() > 1 ? "\n\n📚 " + bold_title_html(c->course.name()) : std::string();
         for (const auto& reason : group_lock_reasons(update, visible, *c)) {
             const auto paragraph = heading + lock_reason_text(update, reason);
             if (count_characters(out.html) + count_characters(paragraph) > max_message_length - 200) {
-                ++left_out;
+                ++omitted_count;
                 continue;
             }
             out.html += paragraph;
@@ -205,10 +205,10 @@ async::task<response> show_locked_lessons(bot_context& ctx, const update_context
         }
     }
     out.html = out.html.empty()
-                   ? "🎉 " + translate_html(update.tr, say("All videos are unlocked."))
-                   : "<b>" + translate_html(update.tr, say("Lessons still locked")) + "</b>" + out.html;
-    if (left_out > 0)
-        out.html += "\n\n" + translate_html(update.tr, say("Open a lesson to see why it is locked."));
+                   ? "🎉 " + translate_html(update.tr, msg("All videos are unlocked."))
+                   : "<b>" + translate_html(update.tr, msg("Lessons still locked")) + "</b>" + out.html;
+    if (omitted_count > 0)
+        out.html += "\n\n" + translate_html(update.tr, msg("Open a lesson to see why it is locked."));
     out.rows.push_back({home_button(update)});
     co_return response::edit_or_send(update, std::move(out));
 }
@@ -232,9 +232,9 @@ async::task<response> show_next_lesson(bot_context& ctx, const update_context& u
         has_passed_all
             ? "🎉 " +
                   translate_html(update.tr,
-                      say("You have passed all available lessons. See what is still locked and why: /why"))
+                      msg("You have passed all available lessons. See what is still locked and why: /why"))
             : translate_html(
-                  update.tr, say("There is nothing to do right now. See what is locked and why: /why"));
+                  update.tr, msg("There is nothing to do right now. See what is locked and why: /why"));
     out.rows.push_back({home_button(update)});
     co_return response::edit_or_send(update, std::move(out));
 }

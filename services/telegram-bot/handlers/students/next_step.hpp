@@ -16,16 +16,16 @@ struct next_step
     std::optional<courses::expired_access_view> renewal{}; // instead of a lesson
 };
 
-// `among` points into `view`.
+// `candidate_courses` points into `view`.
 next_step find_next_step(const texts::localizer& tr, const courses::student_snapshot& view,
-    const std::vector<const courses::student_course*>& among);
+    const std::vector<const courses::student_course*>& candidate_courses);
 
 // Appends a paragraph and its button.
-void add_next_step(message& to, const bot_context& ctx, const texts::localizer& tr, const next_step& next,
+void add_next_step(message& out, const bot_context& ctx, const texts::localizer& tr, const next_step& next,
     bool is_group = false);
 
 // For the greeting of a person who has just been linked. Its button comes first.
-void add_first_step(db::transaction& tx, const bot_context& ctx, const bot& through,
-    const texts::localizer& tr, const base::uuid& user_id, message& to);
+void add_first_step(db::transaction& tx, const bot_context& ctx, const bot& app, const texts::localizer& tr,
+    const base::uuid& user_id, message& out);
 
 } // namespace coursegate::telegram_bot

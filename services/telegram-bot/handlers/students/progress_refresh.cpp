@@ -20,16 +20,16 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // How many lessons are named before the rest is only counted.
 constexpr std::size_t max_listed_lessons = 5;
 
 button back_button(const texts::localizer& localizer, const sync_request& request, std::int64_t lesson_id)
 {
-    return lesson_id != 0 ? callback_button("← " + localizer.text(say("Back to lesson")),
+    return lesson_id != 0 ? callback_button("← " + localizer.text(msg("Back to lesson")),
                                 make_callback_data("lesson", {request.course_id, lesson_id}))
-                          : callback_button("← " + localizer.text(say("Back to course")),
+                          : callback_button("← " + localizer.text(msg("Back to course")),
                                 make_callback_data("back", {request.course_id}));
 }
 
@@ -48,8 +48,8 @@ public:
         // A course that the student turns out not to have is not worth a word.
         const sync_request* unanswered = nullptr;
         for (const auto& check : status_message_.checks) {
-            if (std::ranges::any_of(
-                    view_.courses, [&](const auto& own) { return own.course.id == check.course_id; }))
+            if (std::ranges::any_of(view_.courses,
+                    [&](const auto& candidate) { return candidate.course.id == check.course_id; }))
                 own_checks_.push_back(check);
             else if (check.outcome != "not_enrolled")
                 unanswered = &check;
@@ -59,10 +59,10 @@ public:
         if (unanswered != nullptr)
             append_sync_result(*unanswered);
         if (out_.html.empty())
-            out_.html = translate_html(tr_, say("You are not enrolled in any of our courses on Stepik yet."));
+            out_.html = translate_html(tr_, msg("You are not enrolled in any of our courses on Stepik yet."));
         out_.rows.push_back(
             {own_checks_.size() == 1 ? back_button(tr_, own_checks_.front(), status_message_.lesson_id)
-                                     : callback_button("← " + tr_.text(say("Home")), "courses")});
+                                     : callback_button("← " + tr_.text(msg("Home")), "courses")});
         return std::move(out_);
     }
 
@@ -76,7 +76,7 @@ private:
         if (status_message_.checks.size() > 1 && course != view_.courses.end())
             out_.html += "📚 " + bold_title_html(course->course.name()) + "\n";
         if (course != view_.courses.end() && view_.student.must_connect_for(request.course_id)) {
-            out_.html += translate_html(tr_, say("Stepik is not connected."));
+            out_.html += translate_html(tr_, msg("Stepik is not connected."));
             add_remaining_tasks(*course);
             return;
         }
@@ -85,13 +85,15 @@ private:
             return;
         }
         out_.html += request.newly_passed_lesson_ids.empty()
-                         ? "🔎 " + translate_html(tr_, say("No new progress on Stepik since the last sync."))
-                         : "🎉 " + translate_html(tr_, say("Newly passed:"));
-        const auto named = std::min(request.newly_passed_lesson_ids.size(), max_listed_lessons);
-        for (std::size_t i = 0; i < named; ++i)
+                         ? "🔎 " + translate_html(tr_, msg("No new progress on Stepik since the last sync."))
+                         : "🎉 " + translate_html(tr_, msg("Newly passed:"));
+        const auto listed_count = std::min(request.newly_passed_lesson_ids.size(), max_listed_lessons);
+        for (std::size_t i = 0; i < listed_count; ++i)
             append_passed_lesson(*course, request.newly_passed_lesson_ids[i]);
-        if (const auto more = request.newly_passed_lesson_ids.size() - named; more > 0)
-            out_.html += "\n" + translate_html(tr_, say("and {n} more"), {{"n", std::to_string(more)}});
+        if (const auto omitted_count = request.newly_passed_lesson_ids.size() - listed_count;
+            omitted_count > 0)
+            out_.html +=
+                "\n" + translate_html(tr_, msg("and {n} more"), {{"n", std::to_string(omitted_count)}});
         add_awaited_date(*course, request.newly_passed_lesson_ids);
         if (request.newly_passed_lesson_ids.empty())
             add_remaining_tasks(*course);
@@ -100,12 +102,12 @@ private:
     static std::string_view failure_text(const sync_request& request)
     {
         if (request.outcome.empty())
-            return say("Your progress is still syncing.");
+            return msg("Your progress is still syncing.");
         if (request.outcome == "cooldown")
-            return say("Your progress was just refreshed. Try again in a moment.");
+            return msg("Your progress was just refreshed. Try again in a moment.");
         if (request.outcome == "not_enrolled")
-            return say("You are not enrolled in this course on Stepik.");
-        return say("Stepik did not respond. Try again in a minute.");
+            return msg("You are not enrolled in this course on Stepik.");
+        return msg("Stepik did not respond. Try again in a minute.");
     }
 
     void append_passed_lesson(const courses::student_course& course, std::int64_t lesson_id)
@@ -129,11 +131,11 @@ private:
         std::string sentence;
         auto nearest = base::time_point::max();
         courses::for_each_lesson(view_, course, [&](const courses::visible_lesson& lesson) {
-            const auto date = lesson.trail.current_verdict.not_before;
+            const auto date = lesson.trail.verdict.not_before;
             const bool is_passed = newly_passed.empty()
                                        ? lesson.trail.progress && lesson.trail.progress->passed
                                        : std::ranges::count(newly_passed, lesson.trail.lesson.id) > 0;
-            if (is_passed && lesson.at == courses::stage::scheduled && date && *date < nearest) {
+            if (is_passed && lesson.stage == courses::stage::scheduled && date && *date < nearest) {
                 nearest = *date;
                 sentence = build_lesson_card(tr_, lesson).sentence;
             }
@@ -166,7 +168,7 @@ private:
                 make_callback_data("lesson", {card->course_id, card->lesson.id}))});
         else
             out_.rows.push_back({url_button(own_checks_.size() > 1 ? "Stepik: " + card->lesson.title
-                                                                   : tr_.text(say("View lesson on Stepik")),
+                                                                   : tr_.text(msg("View lesson on Stepik")),
                 card->link)});
     }
 
@@ -179,13 +181,13 @@ private:
 
 // Edits the message in the transaction that stores the response.
 void report_sync_result(
-    db::transaction& tx, const texts::catalogue& all, const sync_status_message& status_message)
+    db::transaction& tx, const texts::catalogue& catalogue, const sync_status_message& status_message)
 {
-    const auto who = find_student_by_id(tx, status_message.user_id);
-    if (!who)
+    const auto account = find_student_by_id(tx, status_message.user_id);
+    if (!account)
         return; // the account is gone
     const auto view = courses::read_student_snapshot(tx, status_message.user_id);
-    const texts::localizer localizer(all, who->locale);
+    const texts::localizer localizer(catalogue, account->locale);
     new_message out;
     out.bot = status_message.bot;
     out.chat_id = status_message.chat_id;
@@ -196,9 +198,9 @@ void report_sync_result(
         out.edited_message_key = status_message.message_id == 0 ? status_message.key : "";
     }
     // One key per response that arrives; the last message reports all responses.
-    const auto answered = std::count_if(status_message.checks.begin(), status_message.checks.end(),
+    const auto completed_count = std::count_if(status_message.checks.begin(), status_message.checks.end(),
         [](const sync_request& request) { return !request.outcome.empty(); });
-    out.key = status_message.key + "/answered/" + std::to_string(answered);
+    out.key = status_message.key + "/answered/" + std::to_string(completed_count);
     telegram_bot::enqueue_messages(tx, {out});
 }
 
@@ -215,14 +217,14 @@ struct on_sync_completed
     async::task<events::verdict> operator()(
         const events::sync_completed& event, events::message_context& context) const
     {
-        sync_request answered;
-        answered.request_id = event.request_id;
-        answered.course_id = event.course_id;
-        answered.outcome = event.outcome;
-        answered.newly_passed_lesson_ids = event.newly_passed_lesson_ids;
+        sync_request completed_request;
+        completed_request.request_id = event.request_id;
+        completed_request.course_id = event.course_id;
+        completed_request.outcome = event.outcome;
+        completed_request.newly_passed_lesson_ids = event.newly_passed_lesson_ids;
         co_await ctx.db.transact([&](db::transaction& tx) {
             if (outbox::is_first_delivery(tx, context.handler, context.message_id()))
-                for (const auto& m : record_sync_result(tx, answered))
+                for (const auto& m : record_sync_result(tx, completed_request))
                     report_sync_result(tx, ctx.texts, m);
         });
         co_return events::verdict::ack();
@@ -236,9 +238,9 @@ std::string format_wait_estimate(const texts::localizer& localizer, const nlohma
 {
     const auto seconds = accepted.find("estimate_seconds");
     if (seconds == accepted.end() || seconds->is_null())
-        return localizer.text(say("Your progress will sync as soon as Stepik is available again."));
-    return localizer.plural(say("Refreshing your progress. About {n} second left."),
-        say("Refreshing your progress. About {n} seconds left."), seconds->get<std::int64_t>());
+        return localizer.text(msg("Your progress will sync as soon as Stepik is available again."));
+    return localizer.plural(msg("Refreshing your progress. About {n} second left."),
+        msg("Refreshing your progress. About {n} seconds left."), seconds->get<std::int64_t>());
 }
 
 // Adds the requests that the gateway has made to `waiting`. With a `course_id` of 0 it only looks for new courses.
@@ -253,29 +255,29 @@ async::task<gateway_response> request_refresh(
         call.body["course"] = course_id;
     call.actor_id = update.account->user_id;
     call.key = update.idempotency_key() + "/" + std::to_string(course_id);
-    auto answered = co_await ctx.gateway.call(std::move(call));
-    if (!answered.is_ok())
-        co_return answered;
+    auto api_response = co_await ctx.gateway.call(std::move(call));
+    if (!api_response.is_ok())
+        co_return api_response;
     const auto wait_for = [&](const nlohmann::json& request, std::int64_t id) {
         if (id == 0 || !update.bot.serves_course(id))
             return;
-        auto& asked = waiting.checks.emplace_back();
-        asked.request_id = base::parse_uuid(request.at("request_id").get<std::string>()).value();
-        asked.course_id = id;
+        auto& check = waiting.checks.emplace_back();
+        check.request_id = base::parse_uuid(request.at("request_id").get<std::string>()).value();
+        check.course_id = id;
     };
-    wait_for(answered.body, course_id);
-    for (const auto& other : answered.body.value("enrollment_checks", nlohmann::json::array()))
-        wait_for(other, other.at("course_id"));
-    co_return answered;
+    wait_for(api_response.body, course_id);
+    for (const auto& enrollment_check : api_response.body.value("enrollment_checks", nlohmann::json::array()))
+        wait_for(enrollment_check, enrollment_check.at("course_id"));
+    co_return api_response;
 }
 
 std::string sync_error_text(const update_context& update, const gateway_response& response)
 {
     if (response.error_code() == "no_stepik_account")
-        return translate_html(update.tr, say("Stepik is not connected."));
+        return translate_html(update.tr, msg("Stepik is not connected."));
     return translate_html(update.tr, response.error_code() == "course_not_found"
-                                         ? say("You are not enrolled in this course on Stepik.")
-                                         : say("Something went wrong. Try again in a minute."));
+                                         ? msg("You are not enrolled in this course on Stepik.")
+                                         : msg("Something went wrong. Try again in a minute."));
 }
 
 } // namespace
@@ -284,8 +286,8 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& u
 {
     if (!update.account)
         co_return co_await show_link_options(ctx, update);
-    const callback_args pressed(update.update.data);
-    const auto requested = pressed.number_at(1);
+    const callback_args args(update.update.data);
+    const auto requested = args.number_at(1);
     const auto visible = co_await find_visible_courses(ctx, update, requested);
     if (!visible.student.stepik_user_id || (!visible.is_own && requested != 0))
         co_return response::edit_or_send(update, main_menu(ctx, update, visible));
@@ -296,36 +298,36 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& u
     waiting.chat_id = update.update.chat_id;
     waiting.message_id = update.update.kind == update_kind::button_pressed ? update.update.message_id : 0;
     waiting.user_id = update.account->user_id;
-    waiting.lesson_id = pressed.number_at(2);
-    const auto all = visible.courses_of(update.bot);
+    waiting.lesson_id = args.number_at(2);
+    const auto bot_courses = visible.courses_of(update.bot);
     message out;
     if (!visible.is_own) {
-        const auto answered = co_await request_refresh(ctx, update, 0, waiting);
+        const auto api_response = co_await request_refresh(ctx, update, 0, waiting);
         if (waiting.checks.empty())
             co_return response::edit_or_send(update, main_menu(ctx, update, visible));
-        out.html = "⏳ " + escape_html(format_wait_estimate(update.tr, answered.body));
+        out.html = "⏳ " + escape_html(format_wait_estimate(update.tr, api_response.body));
     }
-    for (const auto* course : all) {
+    for (const auto* course : bot_courses) {
         if (!visible.is_own || (requested != 0 && course->course.id != requested))
             continue;
         if (!out.html.empty())
             out.html += "\n\n";
-        if (requested == 0 && all.size() > 1)
+        if (requested == 0 && bot_courses.size() > 1)
             out.html += "📚 " + bold_title_html(course->course.name()) + "\n";
         if (course->course.state == courses::course_state::paused) {
             out.html +=
                 escape_html(courses::make_course_view(update.tr, visible.view, *course).last_synced_text);
             continue;
         }
-        const auto answered = co_await request_refresh(ctx, update, course->course.id, waiting);
-        if (!answered.is_ok()) {
-            out.html += sync_error_text(update, answered);
+        const auto api_response = co_await request_refresh(ctx, update, course->course.id, waiting);
+        if (!api_response.is_ok()) {
+            out.html += sync_error_text(update, api_response);
             continue;
         }
-        out.html += "⏳ " + escape_html(format_wait_estimate(update.tr, answered.body));
+        out.html += "⏳ " + escape_html(format_wait_estimate(update.tr, api_response.body));
     }
     out.rows.push_back(
-        {waiting.lesson_id != 0 ? callback_button("← " + update.tr.text(say("Back to lesson")),
+        {waiting.lesson_id != 0 ? callback_button("← " + update.tr.text(msg("Back to lesson")),
                                       make_callback_data("lesson", {requested, waiting.lesson_id}))
                                 : home_button(update)});
 
@@ -338,8 +340,8 @@ async::task<response> refresh_progress(bot_context& ctx, const update_context& u
             if (has_sync_result(status_message)) // the response arrived before this commit
                 report_sync_result(tx, texts, status_message);
             for (const auto& c : find_missed_sync_results(tx, status_message.user_id))
-                for (const auto& waits : record_sync_result(tx, c))
-                    report_sync_result(tx, texts, waits);
+                for (const auto& waiting_message : record_sync_result(tx, c))
+                    report_sync_result(tx, texts, waiting_message);
         });
     co_return reply;
 }

@@ -17,7 +17,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 struct language_name
 {
@@ -31,12 +31,12 @@ constexpr std::array<language_name, 3> language_names{{
 }};
 
 async::task<gateway_response> update_account(
-    bot_context& ctx, const update_context& update, std::string_view what, const nlohmann::json& to)
+    bot_context& ctx, const update_context& update, std::string_view field, const nlohmann::json& value)
 {
     gateway_call request;
     request.method = "PATCH";
     request.path = "/v1/me";
-    request.body[std::string(what)] = to;
+    request.body[std::string(field)] = value;
     request.actor_id = update.account->user_id;
     request.key = update.idempotency_key();
     co_return co_await ctx.gateway.call(std::move(request));
@@ -45,15 +45,15 @@ async::task<gateway_response> update_account(
 message generic_error_message(const update_context& update)
 {
     message out;
-    out.html = translate_html(update.tr, say("Something went wrong. Try again in a minute."));
+    out.html = translate_html(update.tr, msg("Something went wrong. Try again in a minute."));
     out.rows.push_back({home_button(update)});
     return out;
 }
 
-message language_picker_message(const texts::localizer& localizer, const std::string& above)
+message language_picker_message(const texts::localizer& localizer, const std::string& heading)
 {
     message out;
-    out.html = above + "🌍 " + translate_html(localizer, say("Select your language."));
+    out.html = heading + "🌍 " + translate_html(localizer, msg("Select your language."));
     auto& row = out.rows.emplace_back();
     for (const auto& l : language_names)
         row.push_back(callback_button((l.code == localizer.language() ? "✓ " : "") + std::string(l.name),
@@ -78,18 +78,18 @@ constexpr std::array<quiet_choice, 2> quiet_choices{{
 nlohmann::json parse_notification_setting(std::string_view data)
 {
     const callback_args args(data);
-    const auto what = args.string_at(1);
-    const auto how = args.string_at(2);
-    if ((what == "telegram" || what == "email") && (how == "0" || how == "1"))
-        return {{"by_" + what, how == "1"}};
+    const auto setting = args.string_at(1);
+    const auto value = args.string_at(2);
+    if ((setting == "telegram" || setting == "email") && (value == "0" || value == "1"))
+        return {{"by_" + setting, value == "1"}};
     for (const auto& topic : slices::notification_topics())
-        if (data == "notify_topic_" + how + "_" + topic.name)
-            return {{"topics", {{topic.name, how == "1"}}}};
-    if (what == "quiet" && how == "none")
+        if (data == "notify_topic_" + value + "_" + topic.name)
+            return {{"topics", {{topic.name, value == "1"}}}};
+    if (setting == "quiet" && value == "none")
         return {{"quiet_from", nullptr}, {"quiet_to", nullptr}};
-    if (what == "quiet")
+    if (setting == "quiet")
         for (const auto& q : quiet_choices)
-            if (q.name == how)
+            if (q.name == value)
                 return {{"quiet_from", std::string(q.from)}, {"quiet_to", std::string(q.to)}};
     return nullptr;
 }
@@ -97,29 +97,30 @@ nlohmann::json parse_notification_setting(std::string_view data)
 // Returns nullptr for other time zones, which are set on the site.
 const site::city* find_city_by_zone(std::string_view time_zone)
 {
-    const auto all = site::cities();
-    const auto found = std::ranges::find(all, time_zone, &site::city::time_zone);
-    return found == all.end() ? nullptr : &*found;
+    const auto cities = site::cities();
+    const auto found = std::ranges::find(cities, time_zone, &site::city::time_zone);
+    return found == cities.end() ? nullptr : &*found;
 }
 
-// `own`: the account's time zone. Each city shows its current time, because people know their clock better
+// `current_zone`: the account's time zone. Each city shows its current time, because people know their clock better
 // than their zone's name.
-message time_zone_picker_message(const texts::localizer& localizer, std::string_view own)
+message time_zone_picker_message(const texts::localizer& localizer, std::string_view current_zone)
 {
     message out;
-    out.html = "🕒 <b>" + translate_html(localizer, say("Time zone")) + "</b>\n" +
+    out.html = "🕒 <b>" + translate_html(localizer, msg("Time zone")) + "</b>\n" +
                translate_html(localizer,
-                   say("Select your local time to set the time zone for quiet hours. More time zones are "
+                   msg("Select your local time to set the time zone for quiet hours. More time zones are "
                        "available in your profile: /site"));
     for (const auto& city : site::cities()) {
         if (out.rows.empty() || out.rows.back().size() == 2)
             out.rows.emplace_back();
         const std::string zone(city.time_zone);
-        out.rows.back().push_back(callback_button((zone == own ? "✓ " : "") + localizer.text(city.name) +
-                                                      " " + format_local_time(zone, localizer.now()),
-            "notify_zone_" + zone));
+        out.rows.back().push_back(
+            callback_button((zone == current_zone ? "✓ " : "") + localizer.text(city.name) + " " +
+                                format_local_time(zone, localizer.now()),
+                "notify_zone_" + zone));
     }
-    out.rows.push_back({callback_button("← " + localizer.text(say("Notifications")), "notify")});
+    out.rows.push_back({callback_button("← " + localizer.text(msg("Notifications")), "notify")});
     return out;
 }
 
@@ -133,15 +134,15 @@ message topic_settings_message(const texts::localizer& localizer, const nlohmann
 {
     message out;
     out.html =
-        "🔔 <b>" + translate_html(localizer, say("What to notify me about")) + "</b>\n" +
+        "🔔 <b>" + translate_html(localizer, msg("What to notify me about")) + "</b>\n" +
         translate_html(localizer,
-            say("Your choice applies to Telegram and email. Receipts, tickets and security alerts are always sent."));
+            msg("Your choice applies to Telegram and email. Receipts, tickets and security alerts are always sent."));
     for (const auto& topic : slices::notification_topics()) {
         const bool is_enabled = topics.value(topic.name, true);
         out.rows.push_back({callback_button((is_enabled ? "✅ " : "🔕 ") + localizer.text(topic.title),
             (is_enabled ? "notify_topic_0_" : "notify_topic_1_") + topic.name)});
     }
-    out.rows.push_back({callback_button("← " + localizer.text(say("Notifications")), "notify")});
+    out.rows.push_back({callback_button("← " + localizer.text(msg("Notifications")), "notify")});
     return out;
 }
 
@@ -150,42 +151,43 @@ message notification_settings_message(const update_context& update, const nlohma
 {
     const auto& notifications = account.at("notifications");
     const auto zone = site::canonical_zone_name(account.value("time_zone", "UTC"));
-    const auto* const lives_in = find_city_by_zone(zone);
+    const auto* const city = find_city_by_zone(zone);
     const auto from = time_setting(notifications, "quiet_from");
-    const auto to = time_setting(notifications, "quiet_to");
+    const auto quiet_to = time_setting(notifications, "quiet_to");
     message out;
     out.html =
-        "🔔 <b>" + translate_html(update.tr, say("Notifications")) + "</b>\n" +
+        "🔔 <b>" + translate_html(update.tr, msg("Notifications")) + "</b>\n" +
         translate_html(update.tr,
-            say("I notify you here about unlocked videos and other updates. Email is used only if Telegram "
+            msg("I notify you here about unlocked videos and other updates. Email is used only if Telegram "
                 "notifications are off or cannot be delivered.")) +
         "\n\n";
     if (from.empty())
-        out.html += translate_html(update.tr, say("No quiet hours"));
+        out.html += translate_html(update.tr, msg("No quiet hours"));
     else
         out.html += translate_html(update.tr,
-            say("Quiet hours: {from} to {to} ({zone}). Notifications are delayed until {to}."),
-            {{"from", from}, {"to", to},
-                {"zone", lives_in != nullptr ? update.tr.text(lives_in->name) : zone}});
+            msg("Quiet hours: {from} to {to} ({zone}). Notifications are delayed until {to}."),
+            {{"from", from}, {"to", quiet_to},
+                {"zone", city != nullptr ? update.tr.text(city->name) : zone}});
 
-    const auto toggle = [&](const char* icon, std::string_view msgid, const std::string& what) {
-        const bool is_enabled = notifications.value("by_" + what, false);
+    const auto toggle = [&](const char* icon, std::string_view msgid, const std::string& setting) {
+        const bool is_enabled = notifications.value("by_" + setting, false);
         const auto text = update.tr.text(
-            is_enabled ? say("{method}: on") : say("{method}: off"), {{"method", update.tr.text(msgid)}});
-        return callback_button(std::string(icon) + " " + text, "notify_" + what + (is_enabled ? "_0" : "_1"));
+            is_enabled ? msg("{method}: on") : msg("{method}: off"), {{"method", update.tr.text(msgid)}});
+        return callback_button(
+            std::string(icon) + " " + text, "notify_" + setting + (is_enabled ? "_0" : "_1"));
     };
     out.rows.push_back(
-        {callback_button("🔔 " + update.tr.text(say("What to notify me about")), "notify_topic")});
+        {callback_button("🔔 " + update.tr.text(msg("What to notify me about")), "notify_topic")});
     out.rows.push_back({toggle("💬", "Telegram", "telegram")});
-    out.rows.push_back({toggle("✉️", say("Email"), "email")});
+    out.rows.push_back({toggle("✉️", msg("Email"), "email")});
     auto& quiet = out.rows.emplace_back();
     for (const auto& choice : quiet_choices)
-        quiet.push_back(callback_button((from == choice.from && to == choice.to ? "✓ 🌙 " : "🌙 ") +
+        quiet.push_back(callback_button((from == choice.from && quiet_to == choice.to ? "✓ 🌙 " : "🌙 ") +
                                             std::string(choice.from) + "–" + std::string(choice.to),
             "notify_quiet_" + std::string(choice.name)));
     out.rows.push_back({callback_button(
-        (from.empty() ? "✓ " : "") + update.tr.text(say("No quiet hours")), "notify_quiet_none")});
-    out.rows.push_back({callback_button("🕒 " + update.tr.text(say("Time zone")), "notify_zone")});
+        (from.empty() ? "✓ " : "") + update.tr.text(msg("No quiet hours")), "notify_quiet_none")});
+    out.rows.push_back({callback_button("🕒 " + update.tr.text(msg("Time zone")), "notify_zone")});
     return out;
 }
 
@@ -199,23 +201,23 @@ async::task<response> choose_language(bot_context& ctx, const update_context& up
     if (!is_known)
         co_return response(language_picker_message(update.tr, {})); // a new message, so that Profile stays
 
-    texts::user_locale to;
-    to.language = requested;
+    texts::user_locale locale;
+    locale.language = requested;
     response out;
     if (update.account) {
-        const auto changed = co_await update_account(ctx, update, "locale", nlohmann::json(requested));
-        if (!changed.is_ok())
+        const auto update_result = co_await update_account(ctx, update, "locale", nlohmann::json(requested));
+        if (!update_result.is_ok())
             co_return response::edit_or_send(update, generic_error_message(update));
-        to.time_zone = update.account->locale.time_zone;
+        locale.time_zone = update.account->locale.time_zone;
     }
     ctx.localize_menu_button(update, requested);
-    const texts::localizer localizer(ctx.texts, to);
+    const texts::localizer localizer(ctx.texts, locale);
     out = response::edit_or_send(
         update, language_picker_message(
-                    localizer, translate_html(localizer, say("Language set to English.")) + "\n\n"));
+                    localizer, translate_html(localizer, msg("Language set to English.")) + "\n\n"));
     if (!update.account)
-        out.writes.emplace_back([who = update.update.from.id, requested](
-                                    db::transaction& tx) { save_language(tx, who, requested); });
+        out.writes.emplace_back([telegram_id = update.update.from.id, requested](
+                                    db::transaction& tx) { save_language(tx, telegram_id, requested); });
     co_return out;
 }
 
@@ -224,16 +226,16 @@ async::task<response> configure_notifications(bot_context& ctx, const update_con
     if (!update.account)
         co_return co_await show_link_options(ctx, update);
     // "notify_zone", and "notify_zone_Europe/Kyiv" once a city is chosen.
-    const callback_args pressed(update.update.data);
-    const bool is_zone = pressed.string_at(1) == "zone";
-    const auto* const lives_in = find_city_by_zone(pressed.string_at(2));
-    if (is_zone && lives_in == nullptr)
+    const callback_args args(update.update.data);
+    const bool is_zone = args.string_at(1) == "zone";
+    const auto* const city = find_city_by_zone(args.string_at(2));
+    if (is_zone && city == nullptr)
         co_return response::edit_or_send(update,
             time_zone_picker_message(update.tr, site::canonical_zone_name(update.account->locale.time_zone)));
     const auto requested = parse_notification_setting(update.update.data);
     gateway_response account;
     if (is_zone)
-        account = co_await update_account(ctx, update, "time_zone", nlohmann::json(lives_in->time_zone));
+        account = co_await update_account(ctx, update, "time_zone", nlohmann::json(city->time_zone));
     else if (requested.is_null()) {
         gateway_call get_account;
         get_account.path = "/v1/me";
@@ -244,14 +246,14 @@ async::task<response> configure_notifications(bot_context& ctx, const update_con
         account = co_await update_account(ctx, update, "notifications", requested);
     if (!account.is_ok())
         co_return response::edit_or_send(update, generic_error_message(update));
-    if (pressed.string_at(1) == "topic")
+    if (args.string_at(1) == "topic")
         co_return response::edit_or_send(
             update, topic_settings_message(update.tr, account.body.at("notifications").at("topics")));
     // Every account starts with UTC, which is rarely the real zone, so ask for the zone.
     const bool is_quiet = requested.contains("quiet_from") && !requested["quiet_from"].is_null();
     if (is_quiet && account.body.value("time_zone", "") == "UTC")
         co_return response::edit_or_send(update, time_zone_picker_message(update.tr, "UTC"));
-    if (pressed.string_at(1) == "open") // a new message, so that Profile stays
+    if (args.string_at(1) == "open") // a new message, so that Profile stays
         co_return response(notification_settings_message(update, account.body));
     co_return response::edit_or_send(update, notification_settings_message(update, account.body));
 }
@@ -260,26 +262,26 @@ async::task<response> disable_notifications(bot_context& ctx, const update_conte
 {
     message out;
     if (!update.account) {
-        out.html = translate_html(update.tr, say("I only reply when you message me."));
+        out.html = translate_html(update.tr, msg("I only reply when you message me."));
         out.rows.push_back({home_button(update)});
         co_return response::edit_or_send(update, std::move(out));
     }
-    const auto off = parse_notification_setting("notify_telegram_0");
-    const auto changed = co_await update_account(ctx, update, "notifications", off);
-    if (!changed.is_ok())
+    const auto disabled_setting = parse_notification_setting("notify_telegram_0");
+    const auto update_result = co_await update_account(ctx, update, "notifications", disabled_setting);
+    if (!update_result.is_ok())
         co_return response::edit_or_send(update, generic_error_message(update));
-    const bool by_email = changed.body.at("notifications").value("by_email", false);
+    const bool by_email = update_result.body.at("notifications").value("by_email", false);
     out.html =
         "🔕 " +
         translate_html(update.tr,
             by_email
-                ? say("Telegram notifications are off. Email notifications are still on.")
-                : say("Notifications are off. Your videos will still unlock, and you can keep using the bot."));
+                ? msg("Telegram notifications are off. Email notifications are still on.")
+                : msg("Notifications are off. Your videos will still unlock, and you can keep using the bot."));
     if (by_email)
         out.rows.push_back(
-            {callback_button("✉️ " + update.tr.text(say("Turn off emails too")), "notify_email_0")});
+            {callback_button("✉️ " + update.tr.text(msg("Turn off emails too")), "notify_email_0")});
     out.rows.push_back(
-        {callback_button("🔔 " + update.tr.text(say("Turn notifications back on")), "notify_telegram_1")});
+        {callback_button("🔔 " + update.tr.text(msg("Turn notifications back on")), "notify_telegram_1")});
     out.rows.push_back({home_button(update)});
     co_return response::edit_or_send(update, std::move(out));
 }
@@ -293,9 +295,9 @@ async::task<response> send_sign_in_link(bot_context& ctx, const update_context& 
     message out;
     if (update.update.is_group) {
         out.html = translate_html(
-            update.tr, say("Sign-in links are private. Send me a direct message to get yours."));
+            update.tr, msg("Sign-in links are private. Send me a direct message to get yours."));
         out.rows.push_back({url_button(
-            update.tr.text(say("Open the bot")), "https://t.me/" + update.bot.username + "?start=site")});
+            update.tr.text(msg("Open the bot")), "https://t.me/" + update.bot.username + "?start=site")});
         co_return response(std::move(out));
     }
     gateway_call request;
@@ -304,18 +306,19 @@ async::task<response> send_sign_in_link(bot_context& ctx, const update_context& 
     request.body = nlohmann::json::object();
     request.actor_id = update.account->user_id;
     request.key = update.idempotency_key();
-    const auto made = co_await ctx.gateway.call(std::move(request));
-    const auto url = made.is_ok() && made.body.contains("url") && made.body["url"].is_string()
-                         ? made.body["url"].get<std::string>()
-                         : std::string();
+    const auto api_response = co_await ctx.gateway.call(std::move(request));
+    const auto url =
+        api_response.is_ok() && api_response.body.contains("url") && api_response.body["url"].is_string()
+            ? api_response.body["url"].get<std::string>()
+            : std::string();
     if (url.empty())
         co_return response(generic_error_message(update));
     out.html =
         "🔑 " +
         translate_html(update.tr,
-            say("This button signs you in to the site. It works once and expires in 10 minutes. Do not "
+            msg("This button signs you in to the site. It works once and expires in 10 minutes. Do not "
                 "forward it: it gives access to your account."));
-    out.rows.push_back({sign_in_button(update.tr.text(say("Open website")), url)});
+    out.rows.push_back({sign_in_button(update.tr.text(msg("Open website")), url)});
     co_return response(std::move(out));
 }
 

@@ -17,12 +17,12 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string greeting(const update_context& update)
 {
     return "👋 " +
-           translate_html(update.tr, say("Hello, {name}!"),
+           translate_html(update.tr, msg("Hello, {name}!"),
                {{"name", truncate_text(update.update.from.first_name, 64)}}) +
            "\n\n";
 }
@@ -30,12 +30,12 @@ std::string greeting(const update_context& update)
 std::string help_introduction(const update_context& update)
 {
     if (slices::enabled_modules().empty()) // there is no Library
-        return translate_html(update.tr, say("Home shows what is next for you."));
+        return translate_html(update.tr, msg("Home shows what is next for you."));
     std::string sections;
     for (const auto& page : site::student_pages(slices::audience::students))
         sections += (sections.empty() ? "" : ", ") + update.tr.text(page.title);
     return translate_html(update.tr,
-        say("Home shows what is next for you. Library has your courses and more: {sections}."),
+        msg("Home shows what is next for you. Library has your courses and more: {sections}."),
         {{"sections", sections}});
 }
 
@@ -43,7 +43,7 @@ button browse_button(const bot_context& ctx, const update_context& update)
 {
     const auto tab = std::ranges::find(ctx.tabs, std::string_view("catalog"), &site::student_tab::name);
     if (tab == ctx.tabs.end() || ctx.site.empty())
-        return callback_button(update.tr.text(say("Just browse courses")), "courses");
+        return callback_button(update.tr.text(msg("Just browse courses")), "courses");
     return mini_app_button(ctx, tab->path, update.tr.text(tab->title), update.update.is_group);
 }
 
@@ -52,7 +52,7 @@ void shorten_menu(message& menu, const update_context& update, std::size_t max_b
 {
     const auto tabs = std::ranges::find_if(menu.rows, [](const auto& row) { return row.size() > 1; });
     menu.rows.resize(std::min(static_cast<std::size_t>(tabs - menu.rows.begin()), max_buttons));
-    menu.rows.push_back({callback_button("☰ " + update.tr.text(say("Menu")), "home")});
+    menu.rows.push_back({callback_button("☰ " + update.tr.text(msg("Menu")), "home")});
 }
 
 // Shows what there is to watch and to buy. A school that offers nothing to unlinked users has only its students, so
@@ -72,15 +72,15 @@ async::task<response> welcome_new_user(bot_context& ctx, const update_context& u
         if (std::ranges::count(ctx.tabs, std::string_view("catalog"), &site::student_tab::name) > 0)
             offers.html +=
                 "\n\n" + translate_html(update.tr,
-                             say("Already a student or customer? Sign in first so you do not pay twice."));
+                             msg("Already a student or customer? Sign in first so you do not pay twice."));
         if (offers.rows.size() > 2) // the text still names the others
             offers.rows.resize(1);
         if (offers.rows.size() == 1)
             offers.rows.push_back({browse_button(ctx, update)});
         if (!options.stepik_page.empty())
             offers.rows.insert(offers.rows.begin(),
-                std::vector{url_button(update.tr.text(say("Sign in with Stepik")), options.stepik_page)});
-        offers.rows.push_back({callback_button(update.tr.text(say("I already have an account")), "link")});
+                std::vector{url_button(update.tr.text(msg("Sign in with Stepik")), options.stepik_page)});
+        offers.rows.push_back({callback_button(update.tr.text(msg("I already have an account")), "link")});
         co_return response(std::move(offers));
     }
     auto out = update.update.is_group ? private_chat_only_reply(update) : link_options_reply(update, options);
@@ -88,7 +88,7 @@ async::task<response> welcome_new_user(bot_context& ctx, const update_context& u
     first.html =
         greeting(update) +
         translate_html(update.tr,
-            say("Pass a lesson on Stepik and its video unlocks automatically. Track your progress here and "
+            msg("Pass a lesson on Stepik and its video unlocks automatically. Track your progress here and "
                 "get notified when a video unlocks.")) +
         "\n\n" + (offers.html.empty() ? "" : offers.html + "\n\n") + first.html;
     if (!first.rows.empty() && first.rows.back().front().value == "courses")
@@ -140,14 +140,14 @@ async::task<response> show_help(bot_context& ctx, const update_context& update)
     // The button is from an old menu, or forged.
     if (update.update.kind == update_kind::button_pressed && update.update.data != "help")
         out.html =
-            translate_html(update.tr, say("This button is from an old menu and no longer works.")) + "\n\n";
+            translate_html(update.tr, msg("This button is from an old menu and no longer works.")) + "\n\n";
     out.html += help_introduction(update) + "\n";
     for (const auto& c : student_commands(ctx.hooks))
         out.html += "\n/" + std::string(c.name) + " · " + translate_html(update.tr, c.description);
     if (update.account && update.account->is_staff())
-        out.html += "\n\n/admin · " + translate_html(update.tr, say("For authors and staff")) +
-                    "\n/stats · " + translate_html(update.tr, say("Analytics")) + "\n/broadcast · " +
-                    translate_html(update.tr, say("Message students"));
+        out.html += "\n\n/admin · " + translate_html(update.tr, msg("For authors and staff")) +
+                    "\n/stats · " + translate_html(update.tr, msg("Analytics")) + "\n/broadcast · " +
+                    translate_html(update.tr, msg("Message students"));
     co_await add_help_buttons(ctx, update, out);
     add_tabs(out, ctx, update, "help");
     co_return response::edit_or_send(update, std::move(out));
@@ -156,10 +156,10 @@ async::task<response> show_help(bot_context& ctx, const update_context& update)
 // An active prompt stays active.
 async::task<response> handle_non_text_message(bot_context& ctx, const update_context& update)
 {
-    const bool is_asked = update.prompt && update.prompt->telegram_id == update.update.from.id;
-    const auto text = translate_html(update.tr, say("I can only read text. Please send a text message."));
+    const bool has_prompt = update.prompt && update.prompt->telegram_id == update.update.from.id;
+    const auto text = translate_html(update.tr, msg("I can only read text. Please send a text message."));
     auto out = response::edit_or_send(update, message{text});
-    if (!is_asked) {
+    if (!has_prompt) {
         out = co_await show_help(ctx, update);
         out.replies.front().content.html = text + "\n\n" + out.replies.front().content.html;
     }

@@ -9,7 +9,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // The greeting must fit on a phone's screen; Catalog has the rest.
 constexpr std::size_t max_offered_courses = 4;
@@ -37,10 +37,10 @@ course_offer build_course_offer(
     out.course_id = course.course.id;
     out.title = course.course.name();
     courses::for_each_lesson(visible.view, course, [&](const courses::visible_lesson& lesson) {
-        const auto is_it = [&](const free_lesson& f) {
+        const auto matches = [&](const free_lesson& f) {
             return f.course_id == course.course.id && f.lesson_id == lesson.trail.lesson.id;
         };
-        if (out.free_id != 0 || std::ranges::none_of(window.free_lessons, is_it))
+        if (out.free_id != 0 || std::ranges::none_of(window.free_lessons, matches))
             return;
         out.free_id = lesson.trail.lesson.id;
         out.free_title = lesson.trail.lesson.name();
@@ -52,23 +52,23 @@ course_offer build_course_offer(
 }
 
 // With one course and one product the buttons need no titles.
-void add_course_offer(message& to, const bot_context& ctx, const update_context& update,
-    const course_offer& offer, bool is_alone)
+void add_course_offer(message& out, const bot_context& ctx, const update_context& update,
+    const course_offer& offer, bool is_only_offer)
 {
-    to.html += (to.html.empty() ? "📚 " : "\n\n📚 ") + bold_title_html(offer.title);
+    out.html += (out.html.empty() ? "📚 " : "\n\n📚 ") + bold_title_html(offer.title);
     if (offer.free_id != 0) {
-        to.html += "\n" + translate_html(update.tr, say("Free to watch: “{lesson}”"),
-                              {{"lesson", truncate_text(offer.free_title, 60)}});
+        out.html += "\n" + translate_html(update.tr, msg("Free to watch: “{lesson}”"),
+                               {{"lesson", truncate_text(offer.free_title, 60)}});
         const auto label =
-            is_alone ? update.tr.text(say("Watch a free lesson")) : truncate_text(offer.free_title, 40);
+            is_only_offer ? update.tr.text(msg("Watch a free lesson")) : truncate_text(offer.free_title, 40);
         const auto path = "/free/" + std::to_string(offer.course_id) + "/" + std::to_string(offer.free_id);
-        to.rows.push_back({mini_app_button(ctx, path, "▶️ " + label, update.update.is_group)});
+        out.rows.push_back({mini_app_button(ctx, path, "▶️ " + label, update.update.is_group)});
     }
     for (std::size_t i = 0; i < std::min(offer.products.size(), max_offered_products); ++i) {
         const auto& product = offer.products[i];
-        to.html += "\n" + product.html;
-        const auto& label = is_alone && offer.products.size() == 1 ? product.short_label : product.label;
-        to.rows.push_back({mini_app_button(ctx, product.path, label, update.update.is_group)});
+        out.html += "\n" + product.html;
+        const auto& label = is_only_offer && offer.products.size() == 1 ? product.short_label : product.label;
+        out.rows.push_back({mini_app_button(ctx, product.path, label, update.update.is_group)});
     }
 }
 
@@ -82,21 +82,21 @@ async::task<message> offers_message(
         co_return out;
     storefront window;
     const auto query = [&](db::transaction& tx) {
-        storefront found{{}, read_free_lessons(tx)};
+        storefront shop{{}, read_free_lessons(tx)};
         if (ctx.hooks.list_products != nullptr)
-            found.products = ctx.hooks.list_products(tx, update);
-        return found;
+            shop.products = ctx.hooks.list_products(tx, update);
+        return shop;
     };
     if (!ctx.site.empty())
         window = co_await ctx.db.snapshot(query);
-    std::vector<course_offer> all;
+    std::vector<course_offer> offers;
     for (const auto* c : visible.courses_of(update.bot))
         if (only_course == 0 || c->course.id == only_course)
-            all.push_back(build_course_offer(visible, *c, window));
-    std::stable_partition(
-        all.begin(), all.end(), [](const course_offer& o) { return o.free_id != 0 || !o.products.empty(); });
-    for (std::size_t i = 0; i < std::min(all.size(), max_offered_courses); ++i)
-        add_course_offer(out, ctx, update, all[i], all.size() == 1);
+            offers.push_back(build_course_offer(visible, *c, window));
+    std::stable_partition(offers.begin(), offers.end(),
+        [](const course_offer& o) { return o.free_id != 0 || !o.products.empty(); });
+    for (std::size_t i = 0; i < std::min(offers.size(), max_offered_courses); ++i)
+        add_course_offer(out, ctx, update, offers[i], offers.size() == 1);
     co_return out;
 }
 

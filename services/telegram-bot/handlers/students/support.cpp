@@ -14,32 +14,32 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int max_faq_buttons = 8;
 constexpr std::size_t max_course_buttons = 20;
 
-// `about`: the question's id or its course, as the gateway takes them.
+// `prompt_data`: the question's id or its course, as the gateway takes them.
 response prompt_support_message(
-    const update_context& update, std::string_view sentence, const nlohmann::json& about)
+    const update_context& update, std::string_view sentence, const nlohmann::json& prompt_data)
 {
     message reply{translate_html(update.tr, sentence)};
-    reply.rows.push_back({callback_button(update.tr.text(say("Back to help")), "help")});
+    reply.rows.push_back({callback_button(update.tr.text(msg("Back to help")), "help")});
     response out(std::move(reply));
-    await_input(out, update, "ask.text", about.dump());
+    await_input(out, update, "ask.text", prompt_data.dump());
     return out;
 }
 
 response prompt_question_course(
-    const update_context& update, const std::vector<const courses::student_course*>& all)
+    const update_context& update, const std::vector<const courses::student_course*>& bot_courses)
 {
-    message reply{translate_html(update.tr, say("Which course is your question about?"))};
-    for (const auto* course : all)
+    message reply{translate_html(update.tr, msg("Which course is your question about?"))};
+    for (const auto* course : bot_courses)
         if (reply.rows.size() < max_course_buttons)
             reply.rows.push_back({callback_button(
                 course->course.title.empty() ? std::to_string(course->course.id) : course->course.title,
                 make_callback_data("ask", {course->course.id}))});
-    reply.rows.push_back({callback_button(update.tr.text(say("Something else")), "ask_school")});
+    reply.rows.push_back({callback_button(update.tr.text(msg("Something else")), "ask_school")});
     return response(std::move(reply));
 }
 
@@ -64,22 +64,23 @@ async::task<response> send_question(
             clear_prompt(out, update);
         co_return out;
     }
-    const nlohmann::json about{{"question_id", api_response.body.at("question_id")}};
+    const nlohmann::json prompt_data{{"question_id", api_response.body.at("question_id")}};
     co_return prompt_support_message(update,
-        say("Sent. You will get a reply in this chat. To add anything, just send another message."), about);
+        msg("Sent. You will get a reply in this chat. To add anything, just send another message."),
+        prompt_data);
 }
 
 // The question goes to the author of the course that the student is working on.
 async::task<response> send_draft(bot_context& ctx, const update_context& update, std::string text)
 {
     const auto visible = co_await find_visible_courses(ctx, update);
-    const auto all = visible.courses_of(update.bot);
-    auto about = nlohmann::json::object();
-    if (all.size() == 1)
-        about["course_id"] = all.front()->course.id;
-    else if (const auto id = find_next_step(update.tr, visible.view, all).action.course_id; id != 0)
-        about["course_id"] = id;
-    co_return co_await send_question(ctx, update, std::move(about), std::move(text));
+    const auto bot_courses = visible.courses_of(update.bot);
+    auto prompt_data = nlohmann::json::object();
+    if (bot_courses.size() == 1)
+        prompt_data["course_id"] = bot_courses.front()->course.id;
+    else if (const auto id = find_next_step(update.tr, visible.view, bot_courses).action.course_id; id != 0)
+        prompt_data["course_id"] = id;
+    co_return co_await send_question(ctx, update, std::move(prompt_data), std::move(text));
 }
 
 } // namespace
@@ -99,7 +100,7 @@ async::task<void> add_help_buttons(bot_context& ctx, const update_context& updat
                 {callback_button(entries[i].question, "faq_" + encode_short_uuid(entries[i].entry_id))});
         else if (!ctx.site.empty())
             rows.push_back({mini_app_button(
-                ctx, "/help", update.tr.text(say("View full FAQ")), update.update.is_group)});
+                ctx, "/help", update.tr.text(msg("View full FAQ")), update.update.is_group)});
     rows.push_back({contact_support_button(update.tr)});
 }
 
@@ -111,7 +112,7 @@ async::task<response> show_faq_entry(bot_context& ctx, const update_context& upd
         co_return co_await show_help(ctx, update);
     message reply{"<b>" + escape_html(entry->question) + "</b>\n\n" + faq_answer_html(entry->answer)};
     reply.rows.push_back({contact_support_button(update.tr, entry->course_id)});
-    reply.rows.push_back({callback_button(update.tr.text(say("Back to help")), "help")});
+    reply.rows.push_back({callback_button(update.tr.text(msg("Back to help")), "help")});
     co_return response::edit_or_send(update, std::move(reply));
 }
 
@@ -119,38 +120,42 @@ async::task<response> prompt_support_question(bot_context& ctx, const update_con
 {
     if (update.update.is_group)
         co_return private_chat_only_reply(update);
-    const callback_args pressed(update.update.data);
-    if (pressed.string_at(1) == "draft" && update.prompt && update.prompt->step == draft_step)
+    const callback_args args(update.update.data);
+    if (args.string_at(1) == "draft" && update.prompt && update.prompt->step == draft_step)
         if (const auto draft = nlohmann::json::parse(update.prompt->data);
-            draft.at("id") == pressed.number_at(2))
+            draft.at("id") == args.number_at(2))
             co_return co_await send_draft(ctx, update, draft.at("text"));
-    auto about = nlohmann::json::object();
-    if (const auto id = pressed.uuid_at(2)) {
-        about["question_id"] = base::to_string(*id);
-        co_return prompt_support_message(update, say("Send your message and I will forward it."), about);
+    auto prompt_data = nlohmann::json::object();
+    if (const auto id = args.uuid_at(2)) {
+        prompt_data["question_id"] = base::to_string(*id);
+        co_return prompt_support_message(
+            update, msg("Send your message and I will forward it."), prompt_data);
     }
-    if (const auto named = pressed.number_at(1); named != 0 && update.bot.serves_course(named)) {
-        about["course_id"] = named;
-        if (const auto lesson_id = pressed.number_at(2); lesson_id != 0)
-            about["lesson_id"] = lesson_id;
+    if (const auto requested_course_id = args.number_at(1);
+        requested_course_id != 0 && update.bot.serves_course(requested_course_id))
+    {
+        prompt_data["course_id"] = requested_course_id;
+        if (const auto lesson_id = args.number_at(2); lesson_id != 0)
+            prompt_data["lesson_id"] = lesson_id;
     }
-    else if (pressed.string_at(1) != "school") {
+    else if (args.string_at(1) != "school") {
         const auto s = co_await find_visible_courses(ctx, update);
-        const auto all = s.courses_of(update.bot);
-        if (all.size() > 1)
-            co_return prompt_question_course(update, all);
-        if (!all.empty())
-            about["course_id"] = all.front()->course.id;
+        const auto bot_courses = s.courses_of(update.bot);
+        if (bot_courses.size() > 1)
+            co_return prompt_question_course(update, bot_courses);
+        if (!bot_courses.empty())
+            prompt_data["course_id"] = bot_courses.front()->course.id;
     }
     co_return prompt_support_message(update,
-        say("Send your question. The person who replies will see your name and course progress."), about);
+        msg("Send your question. The person who replies will see your name and course progress."),
+        prompt_data);
 }
 
 response offer_to_send(const update_context& update, response reply)
 {
     auto& rows = reply.replies.front().content.rows;
     rows.insert(update.account ? rows.begin() : rows.end(),
-        std::vector{callback_button("✉️ " + update.tr.text(say("Send this to support")),
+        std::vector{callback_button("✉️ " + update.tr.text(msg("Send this to support")),
             make_callback_data("ask_draft", {update.update.message_id}))});
     await_input(reply, update, std::string(draft_step),
         nlohmann::json{{"text", update.update.text}, {"id", update.update.message_id}}.dump());

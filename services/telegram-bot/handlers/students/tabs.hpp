@@ -8,7 +8,7 @@
 namespace coursegate::telegram_bot {
 
 // `current` is the name of the tab to mark. Catalog opens the Mini App at once; the others change the message.
-void add_tabs(message& to, const bot_context& ctx, const update_context& update, std::string_view current);
+void add_tabs(message& out, const bot_context& ctx, const update_context& update, std::string_view current);
 
 // A paragraph and a button for each of the most pressing items. Empty in a group, where others would read it.
 message now_and_next_message(

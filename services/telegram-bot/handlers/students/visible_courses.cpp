@@ -38,7 +38,7 @@ std::vector<courses::library_item> items_served_by(const bot& app, std::vector<c
 }
 
 async::task<visible_courses> find_visible_courses(
-    bot_context& ctx, const update_context& update, std::int64_t wanted)
+    bot_context& ctx, const update_context& update, std::int64_t requested_course_id)
 {
     visible_courses out;
     if (update.account) {
@@ -52,9 +52,10 @@ async::task<visible_courses> find_visible_courses(
             [&](std::int64_t id) { return update.bot.serves_course(id); });
         out.student = out.view.student;
         if (out.courses_of(update.bot).empty())
-            out.why_none = courses::explain_no_courses(update.tr, out.student, courses::connect_stepik_path);
-        if (wanted == 0 ? !out.courses_of(update.bot).empty()
-                        : out.find_course(update.bot, wanted) != nullptr)
+            out.no_courses_explanation =
+                courses::explain_no_courses(update.tr, out.student, courses::connect_stepik_path);
+        if (requested_course_id == 0 ? !out.courses_of(update.bot).empty()
+                                     : out.find_course(update.bot, requested_course_id) != nullptr)
             co_return out;
     }
     out.view = co_await load_public_courses(ctx.db);

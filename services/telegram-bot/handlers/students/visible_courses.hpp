@@ -20,7 +20,7 @@ struct visible_courses
     bool must_connect = false; // one of the bot's courses needs a Stepik connection, which the person lacks
     courses::trail_student student{}; // also if `view` is the public one
     std::optional<courses::access_explanation>
-        why_none{}; // for an account that has none of the bot's courses
+        no_courses_explanation{}; // for an account that has none of the bot's courses
 
     std::vector<const courses::student_course*> courses_of(const bot& app) const; // they point into `view`
     // nullptr if there is no such course, or the bot does not serve it.
@@ -32,9 +32,9 @@ struct visible_courses
 };
 
 // Reads the student's own courses with one statement. Falls back to the public courses if the person has no
-// account, no courses, or not the `pending` course.
+// account, no courses, or not the requested course.
 async::task<visible_courses> find_visible_courses(
-    bot_context& ctx, const update_context& update, std::int64_t wanted = 0);
+    bot_context& ctx, const update_context& update, std::int64_t requested_course_id = 0);
 
 // The owner of a bot can read its chats, so a bot for some courses names nothing of the others.
 std::vector<courses::library_item> items_served_by(const bot& app, std::vector<courses::library_item> items);

@@ -12,6 +12,6 @@ namespace coursegate::telegram_bot {
 void register_billing(runtime::slice_daemon& daemon, bot_context& ctx, telegram_client& telegram);
 
 // The part of register_billing() that needs no daemon.
-void add_billing_hooks(integration_hooks& to);
+void add_billing_hooks(integration_hooks& hooks);
 
 } // namespace coursegate::telegram_bot

@@ -7,16 +7,16 @@ namespace {
 
 async::task<response> show_events(bot_context& ctx, const update_context& update)
 {
-    using texts::say;
+    using texts::msg;
     co_return page_link_response(
-        ctx, update, "/events", say("See upcoming events, and get your tickets."), say("Open events"));
+        ctx, update, "/events", msg("See upcoming events, and get your tickets."), msg("Open events"));
 }
 
 } // namespace
 
-void add_box_office_hooks(integration_hooks& to)
+void add_box_office_hooks(integration_hooks& hooks)
 {
-    to.commands.push_back({"events", texts::say("Events"), show_events});
+    hooks.commands.push_back({"events", texts::msg("Events"), show_events});
 }
 
 } // namespace coursegate::telegram_bot

@@ -5,6 +5,6 @@
 
 namespace coursegate::telegram_bot {
 
-void add_box_office_hooks(integration_hooks& to);
+void add_box_office_hooks(integration_hooks& hooks);
 
 } // namespace coursegate::telegram_bot

@@ -6,16 +6,16 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-void add_publisher_hooks(integration_hooks& to)
+void add_publisher_hooks(integration_hooks& hooks)
 {
-    to.staff_screens.push_back({"posts", show_pending_posts, site::right::sales});
-    to.staff_screens.push_back({"post", show_post, site::right::sales});
-    to.staff_screens.push_back({"postyes", handle_post_decision, site::right::sales});
-    to.staff_screens.push_back({"postno", prompt_cancel_post, site::right::sales});
-    to.staff_screens.push_back({"postend", handle_post_decision, site::right::sales});
-    to.on_staff_menu.push_back(add_pending_posts_button);
-    to.on_notification.push_back(add_show_post_button);
-    to.sends_posts = true;
+    hooks.staff_screens.push_back({"posts", show_pending_posts, site::right::sales});
+    hooks.staff_screens.push_back({"post", show_post, site::right::sales});
+    hooks.staff_screens.push_back({"postyes", handle_post_decision, site::right::sales});
+    hooks.staff_screens.push_back({"postno", prompt_cancel_post, site::right::sales});
+    hooks.staff_screens.push_back({"postend", handle_post_decision, site::right::sales});
+    hooks.on_staff_menu.push_back(add_pending_posts_button);
+    hooks.on_notification.push_back(add_show_post_button);
+    hooks.sends_posts = true;
 }
 
 async::task<void> clean_up_posts(db::pool& database)

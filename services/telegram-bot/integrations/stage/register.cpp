@@ -7,16 +7,16 @@ namespace {
 
 async::task<response> show_live_streams(bot_context& ctx, const update_context& update)
 {
-    using texts::say;
+    using texts::msg;
     co_return page_link_response(
-        ctx, update, "/live", say("See what is live now, and what starts soon."), say("Open live streams"));
+        ctx, update, "/live", msg("See what is live now, and what starts soon."), msg("Open live streams"));
 }
 
 } // namespace
 
-void add_stage_hooks(integration_hooks& to)
+void add_stage_hooks(integration_hooks& hooks)
 {
-    to.commands.push_back({"watch", texts::say("Live now"), show_live_streams});
+    hooks.commands.push_back({"watch", texts::msg("Live now"), show_live_streams});
 }
 
 } // namespace coursegate::telegram_bot

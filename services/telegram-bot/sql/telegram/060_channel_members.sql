@@ -214,19 +214,19 @@ begin
     return m;
 end $$;
 
--- What comes next for the member: a method of Telegram's, 'tell_loss', 'tell_wait', or null. Each call about a member
+-- What comes next for the member: a method of Telegram's, 'notify_removed', 'notify_waiting', or null. Each call about a member
 -- is stored as an intent before it is made. handlers/members/membership_worker.hpp says what a crash does.
 create or replace function next_member_step(m channel_members, c channels) returns text language sql stable as $$
     select case
         when m.status_stale_since is not null then 'getChatMember'
         when m.status = 'ejected' then 'unbanChatMember'
-        when m.is_being_removed then 'tell_loss'
+        when m.is_being_removed then 'notify_removed'
         -- The request of a banned person waits in Telegram, where the channel's administrators can approve it.
         when m.requested_at is not null and m.has_access then
             case when not telegram.is_banned_in_other_account(m) then 'approveChatJoinRequest' end
         -- A request by another link, to a channel that is not on sale, is the author's own business.
         when m.requested_at is not null and coalesce(m.notified_at < m.requested_at - interval '1 hour', true) and c.course_id is not null
-            and (m.joined_by_invite_link or telegram.product_of_channel(c.channel_id) is not null) then 'tell_wait'
+            and (m.joined_by_invite_link or telegram.product_of_channel(c.channel_id) is not null) then 'notify_waiting'
         -- A ban would replace the author's own, or hit a new administrator, so a fresh check comes first.
         when telegram.is_due_for_removal(m) and c.can_restrict and c.username is null and c.course_id is not null then
             case when m.checked_at > now() - interval '5 seconds' then 'banChatMember' else 'getChatMember' end end
@@ -241,7 +241,7 @@ begin
         m := telegram.with_current_access(m);
     end if;
     step := telegram.next_member_step(m, c);
-    m.claimed_at := case when step not like 'tell%' then clock_timestamp() end;
+    m.claimed_at := case when step not like 'notify%' then clock_timestamp() end;
     if step in ('approveChatJoinRequest', 'banChatMember', 'unbanChatMember') then
         m.status_stale_since := m.claimed_at;
     end if;
@@ -252,8 +252,8 @@ begin
         until = m.until, access_loss_cause = m.access_loss_cause, lost_at = m.lost_at, is_confirmed_loss = m.is_confirmed_loss, is_held = m.is_held,
         claimed_at = m.claimed_at, status_stale_since = m.status_stale_since, ban_until = m.ban_until,
         is_managed = is_managed or step is not distinct from 'approveChatJoinRequest',
-        is_being_removed = case step when 'banChatMember' then true when 'tell_loss' then false else is_being_removed end,
-        notified_at = case step when 'tell_wait' then now() else notified_at end,
+        is_being_removed = case step when 'banChatMember' then true when 'notify_removed' then false else is_being_removed end,
+        notified_at = case step when 'notify_waiting' then now() else notified_at end,
         due_at = case when step is not null then coalesce(m.claimed_at + interval '12 seconds', now()) end
     where channel_id = m.channel_id and telegram_id = m.telegram_id;
     if step is null then

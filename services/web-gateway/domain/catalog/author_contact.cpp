@@ -45,9 +45,9 @@ bool is_contact_url(std::string_view text) // without its scheme
 
 std::string validate_contact(std::string_view text, const std::string& field)
 {
-    const auto wrong = [&] {
+    const auto invalid_contact = [&] {
         return site::validation_error(field,
-            texts::say("Enter an email address, a Telegram username such as @anna_ivanova, or a URL starting "
+            texts::msg("Enter an email address, a Telegram username such as @anna_ivanova, or a URL starting "
                        "with https://."));
     };
     const auto line = validate_line(text, field, max_contact_length);
@@ -65,18 +65,18 @@ std::string validate_contact(std::string_view text, const std::string& field)
         if (is_telegram_name(at_telegram))
             return "@" + std::string(at_telegram);
         if (at_telegram.empty() || !is_contact_url(rest))
-            throw wrong();
+            throw invalid_contact();
         return "https://t.me/" + std::string(at_telegram);
     }
     if (has_scheme || (rest.find('@') == rest.npos && is_contact_url(rest))) {
         if (!is_contact_url(rest))
-            throw wrong();
+            throw invalid_contact();
         return (is_plain ? "http://" : "https://") + std::string(rest);
     }
     if (rest.front() == '@' && is_telegram_name(rest.substr(1))) // a bare word may be a stranger's username
         return std::string(rest);
     if (rest.find('@') == rest.npos || rest.front() == '@')
-        throw wrong();
+        throw invalid_contact();
     return validate_email(rest, field);
 }
 

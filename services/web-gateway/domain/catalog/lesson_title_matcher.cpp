@@ -40,18 +40,19 @@ stripped_title strip_leading_number(std::string_view title)
             rest = base::trimmed(rest.substr(word.size()));
             break;
         }
-    bool is_clear = rest.size() < title.size();
+    bool is_clear_ordinal = rest.size() < title.size();
     const auto end = std::min(rest.find_first_not_of("0123456789._"), rest.size());
     const auto number = rest.substr(0, end);
     rest.remove_prefix(end);
-    const auto behind = std::min(rest.find_first_not_of(" ):-"), rest.size());
-    const bool is_apart = behind > 0 || number.ends_with('.') || number.ends_with('_'); // not "3d"
-    is_clear = is_clear || number.find_first_not_of(digits) != number.npos ||
-               rest.substr(0, behind).find_first_not_of(' ') != rest.npos;
-    rest.remove_prefix(behind);
-    if (number.find_first_of(digits) != 0 || !is_apart || rest.empty())
+    const auto separator_length = std::min(rest.find_first_not_of(" ):-"), rest.size());
+    const bool is_separated =
+        separator_length > 0 || number.ends_with('.') || number.ends_with('_'); // not "3d"
+    is_clear_ordinal = is_clear_ordinal || number.find_first_not_of(digits) != number.npos ||
+                       rest.substr(0, separator_length).find_first_not_of(' ') != rest.npos;
+    rest.remove_prefix(separator_length);
+    if (number.find_first_of(digits) != 0 || !is_separated || rest.empty())
         return {title, title};
-    return {is_clear ? rest : title, rest};
+    return {is_clear_ordinal ? rest : title, rest};
 }
 
 std::set<std::int64_t> find_in_index(
@@ -79,10 +80,10 @@ lesson_titles::lesson_titles(const std::vector<lesson>& structure)
 std::set<std::int64_t> lesson_titles::find_by_title(std::string_view title) const
 {
     const auto folded = input::fold_for_comparison(title);
-    for (const auto whole : {std::string_view(folded), strip_extension(folded)}) {
-        const auto parts = strip_leading_number(whole);
+    for (const auto candidate : {std::string_view(folded), strip_extension(folded)}) {
+        const auto parts = strip_leading_number(candidate);
         // A number that may be a part of the title is left out on one side only: "3 errors" is not "5 errors".
-        for (auto found : {find_in_index(total_, whole), find_in_index(unnumbered_, parts.unnumbered),
+        for (auto found : {find_in_index(total_, candidate), find_in_index(unnumbered_, parts.unnumbered),
                  find_in_index(unnumbered_, parts.digitless), find_in_index(digitless_, parts.unnumbered)})
             if (!found.empty())
                 return found;

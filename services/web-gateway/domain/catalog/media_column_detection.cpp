@@ -78,10 +78,10 @@ bool is_part_number(const std::string& cell)
 
 // How many rows have a cell of that kind.
 template <class Kind>
-std::size_t count_matching_cells(const input::table& table, std::size_t column, const Kind& is_such)
+std::size_t count_matching_cells(const input::table& table, std::size_t column, const Kind& matches)
 {
     return static_cast<std::size_t>(std::count_if(table.rows.begin(), table.rows.end(),
-        [&](const input::table_row& row) { return is_such(row.cell(column)); }));
+        [&](const input::table_row& row) { return matches(row.cell(column)); }));
 }
 
 std::size_t column_count(const input::table& table)
@@ -99,21 +99,21 @@ std::optional<std::size_t> find_heading_row(const input::table& table)
     std::optional<std::size_t> out;
     std::size_t limit = 0;
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
-        std::size_t named = 0;
+        std::size_t known_columns = 0;
         std::set<column> all;
         for (const auto& cell : table.rows[i].cells) {
             if (is_video_code(cell) && !is_word(cell))
                 return out;
             const bool is_address = cell.find("//") != cell.npos || input::is_stepik_url(cell);
-            const auto what = is_address ? column::unknown : column_for_heading(cell);
-            named += what != column::unknown;
-            all.insert(what);
+            const auto kind = is_address ? column::unknown : column_for_heading(cell);
+            known_columns += kind != column::unknown;
+            all.insert(kind);
         }
         const bool has_lesson = all.contains(column::lesson) || all.contains(column::title);
         const bool has_video = all.contains(column::code) || all.contains(column::part);
-        if (has_lesson && has_video && named > limit) {
+        if (has_lesson && has_video && known_columns > limit) {
             out = i;
-            limit = named;
+            limit = known_columns;
         }
     }
     return out;
@@ -134,18 +134,19 @@ std::optional<media_columns> columns_from_heading(const input::table& table)
     media_columns out;
     out.has_heading = true;
     out.first_row = *heading + 1;
-    std::map<column, std::vector<std::size_t>> named;
+    std::map<column, std::vector<std::size_t>> indexes_by_kind;
     for (std::size_t i = 0; i < cells.size(); ++i) {
-        const auto what = column_for_heading(cells[i]);
-        named[what == column::part && has_videos(i) ? column::code : what].push_back(i); // "Part 1", "Part 2"
+        const auto kind = column_for_heading(cells[i]);
+        indexes_by_kind[kind == column::part && has_videos(i) ? column::code : kind].push_back(
+            i); // "Part 1", "Part 2"
     }
-    out.lessons = named[column::lesson];
-    auto& titles = named[column::title];
+    out.lessons = indexes_by_kind[column::lesson];
+    auto& titles = indexes_by_kind[column::title];
     if (out.lessons.empty() && !titles.empty()) { // in "title, code" the title is the lesson's
         out.lessons.push_back(titles.front());
         titles.erase(titles.begin());
     }
-    auto& codes = named[column::code];
+    auto& codes = indexes_by_kind[column::code];
     if (out.lessons.empty() || codes.empty())
         return std::nullopt;
     const auto first = codes.front();
@@ -154,10 +155,10 @@ std::optional<media_columns> columns_from_heading(const input::table& table)
         codes.push_back(first);
     codes.resize(std::min(codes.size(), max_videos_per_row));
 
-    std::set<std::size_t> used(out.lessons.begin(), out.lessons.end());
-    if (const auto& parts = named[column::part]; !parts.empty())
-        used.insert(*(out.part = parts.front()));
-    const auto& subscriptions = named[column::subscription];
+    std::set<std::size_t> used_columns(out.lessons.begin(), out.lessons.end());
+    if (const auto& parts = indexes_by_kind[column::part]; !parts.empty())
+        used_columns.insert(*(out.part = parts.front()));
+    const auto& subscriptions = indexes_by_kind[column::subscription];
     out.videos.clear();
     for (std::size_t i = 0; i < codes.size(); ++i) {
         auto& video = out.videos.emplace_back();
@@ -166,12 +167,13 @@ std::optional<media_columns> columns_from_heading(const input::table& table)
             video.subscription = subscriptions[subscriptions.size() == codes.size() ? i : 0];
         if (i < titles.size())
             video.title = titles[i];
-        used.insert({video.code, video.subscription.value_or(video.code), video.title.value_or(video.code)});
+        used_columns.insert(
+            {video.code, video.subscription.value_or(video.code), video.title.value_or(video.code)});
     }
     if (subscriptions.empty() && titles.empty() && codes.back() + 1 == cells.size() && codes.size() == 1)
         add_unnamed_columns(out.videos.front(), column_count(table));
     for (std::size_t i = 0; i < cells.size(); ++i)
-        if (!used.contains(i) && !cells[i].empty())
+        if (!used_columns.contains(i) && !cells[i].empty())
             out.unused.push_back(cells[i]);
     return out;
 }

@@ -93,45 +93,46 @@ media_plan plan_media_changes(const media_catalog& media, const std::vector<medi
     for (const auto& l : media.structure)
         lessons.emplace(l.id, &l);
 
-    std::set<lesson_part_key> named;
+    std::set<lesson_part_key> listed_parts;
     for (const auto& r : rows)
-        named.emplace(r.lesson_id, r.part);
+        listed_parts.emplace(r.lesson_id, r.part);
 
     // The rows are checked against the parts that stay, plus each row accepted so far. So two rows of one
     // request can exchange their videos but never share one.
     std::map<lesson_part_key, media_part> before;
     std::map<lesson_part_key, media_part> after;
-    std::map<std::string, lesson_part_key> where; // video -> lesson part
-    const auto take_in = [&](const media_part& video) {
+    std::map<std::string, lesson_part_key> part_by_video; // video -> lesson part
+    const auto add_video = [&](const media_part& video) {
         const lesson_part_key key{video.lesson_id, video.part};
         after.emplace(key, video);
-        where.emplace(video.boom_media, key);
+        part_by_video.emplace(video.boom_media, key);
     };
     for (const auto& video : media.existing) {
         before.emplace(lesson_part_key{video.lesson_id, video.part}, video);
-        if (!whole_course && !named.contains({video.lesson_id, video.part}) &&
+        if (!whole_course && !listed_parts.contains({video.lesson_id, video.part}) &&
             whole_lesson != video.lesson_id)
-            take_in(video); // no row replaces it
+            add_video(video); // no row replaces it
     }
 
     media_plan plan;
     for (const auto& row : rows) {
         const lesson_part_key key{row.lesson_id, row.part};
-        const auto known = lessons.find(row.lesson_id);
-        const auto stays = before.find(key);
+        const auto lesson_it = lessons.find(row.lesson_id);
+        const auto current = before.find(key);
         // A whole map also repeats the existing rows, so a lesson that is gone may keep its videos.
-        if (whole_course && stays != before.end() && stays->second == row && !after.contains(key) &&
-            !where.contains(row.boom_media) && (known == lessons.end() || known->second->is_removed))
+        if (whole_course && current != before.end() && current->second == row && !after.contains(key) &&
+            !part_by_video.contains(row.boom_media) &&
+            (lesson_it == lessons.end() || lesson_it->second->is_removed))
         {
-            take_in(row);
+            add_video(row);
             plan.rows.emplace_back();
             continue;
         }
-        if (known == lessons.end() || known->second->is_removed) {
+        if (lesson_it == lessons.end() || lesson_it->second->is_removed) {
             const auto id = std::to_string(row.lesson_id);
             plan.rows.push_back(rejected_row(error_kind::not_found, slug::lesson_not_found,
-                known == lessons.end() ? "The course has no lesson " + id + "."
-                                       : "Lesson " + id + " is no longer in the course on Stepik.",
+                lesson_it == lessons.end() ? "The course has no lesson " + id + "."
+                                           : "Lesson " + id + " is no longer in the course on Stepik.",
                 "lesson_id"));
             continue;
         }
@@ -148,17 +149,17 @@ media_plan plan_media_changes(const media_catalog& media, const std::vector<medi
                 "part"));
             continue;
         }
-        if (const auto taken = where.find(row.boom_media); taken != where.end()) {
+        if (const auto taken = part_by_video.find(row.boom_media); taken != part_by_video.end()) {
             plan.rows.push_back(rejected_row(error_kind::conflict, slug::duplicate,
                 "Video " + row.boom_media + " is already attached to " + format_lesson_part(taken->second) +
                     ".",
                 "boom_media"));
             continue;
         }
-        take_in(row);
-        plan.rows.emplace_back().outcome = stays == before.end()  ? media_outcome::added
-                                           : stays->second == row ? media_outcome::unchanged
-                                                                  : media_outcome::changed;
+        add_video(row);
+        plan.rows.emplace_back().outcome = current == before.end()  ? media_outcome::added
+                                           : current->second == row ? media_outcome::unchanged
+                                                                    : media_outcome::changed;
     }
 
     collect_changes(before, after, plan);

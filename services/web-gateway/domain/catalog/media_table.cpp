@@ -18,7 +18,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr int max_parts = 99;
 
@@ -34,7 +34,7 @@ input::error_message make_message(
 input::table_error no_videos_error()
 {
     return input::table_error(make_message(
-        say("No row has a video. Next to each lesson, enter a video code, such as HOP3CJoH, or its "
+        msg("No row has a video. Next to each lesson, enter a video code, such as HOP3CJoH, or its "
             "Boomstream URL.")));
 }
 
@@ -81,16 +81,16 @@ private:
 };
 
 std::int64_t resolve_row_lesson(
-    const input::table_row& row, const media_columns& at, const course_lessons& lessons)
+    const input::table_row& row, const media_columns& columns, const course_lessons& lessons)
 {
     std::string first;
-    for (const auto column : at.lessons) {
+    for (const auto column : columns.lessons) {
         const auto& cell = row.cell(column);
         if (const auto id = lessons.find_by_id(cell))
             return *id;
         first = first.empty() ? cell : first;
     }
-    for (const auto column : at.lessons) {
+    for (const auto column : columns.lessons) {
         const auto found = lessons.find_by_title(row.cell(column));
         if (found.size() == 1)
             return *found.begin();
@@ -100,29 +100,29 @@ std::int64_t resolve_row_lesson(
         for (const auto id : found)
             numbers += (numbers.empty() ? "" : ", ") + std::to_string(id);
         throw media_row_error{make_message(
-            say("Several lessons match “{title}”. Enter one of these lesson IDs instead: {numbers}."),
+            msg("Several lessons match “{title}”. Enter one of these lesson IDs instead: {numbers}."),
             {{"title", row.cell(column)}, {"numbers", numbers}})};
     }
     if (first.empty())
-        throw media_row_error{make_message(say("This row has a video but no lesson."))};
+        throw media_row_error{make_message(msg("This row has a video but no lesson."))};
     if (input::is_stepik_url(first))
         value_or_throw(input::parse_stepik_id(first, input::stepik_entity::lesson));
     else if (!input::parse_integer(first).value)
         throw media_row_error{
-            make_message(say("The course has no lesson called “{title}”."), {{"title", first}})};
-    throw media_row_error{make_message(say("This lesson was not found in the course on Stepik."))};
+            make_message(msg("The course has no lesson called “{title}”."), {{"title", first}})};
+    throw media_row_error{make_message(msg("This lesson was not found in the course on Stepik."))};
 }
 
 // Rejoins an unquoted title that contains the table's separator and was split into several cells: "Loops,
 // again,HOP3CJoH".
 input::table_row rejoin_split_title(
-    input::table_row row, const media_columns& at, const course_lessons& lessons)
+    input::table_row row, const media_columns& columns, const course_lessons& lessons)
 {
     const auto is_code = [](const std::string& cell) {
         return input::parse_media_code(cell).value.has_value();
     };
-    const auto first = at.lessons.front();
-    const auto video = at.videos.front().code;
+    const auto first = columns.lessons.front();
+    const auto video = columns.videos.front().code;
     if (first > video || lessons.matches_lesson(row.cell(first)))
         return row;
     const auto begin = row.cells.begin();
@@ -131,16 +131,16 @@ input::table_row rejoin_split_title(
     if (code == row.cells.end())
         return row;
     const auto title = begin + static_cast<std::ptrdiff_t>(first);
-    const auto between = at.part ? 1 : 0; // the part stands right before the code
-    const auto end = code - between;
-    std::string whole;
+    const auto part_columns = columns.part ? 1 : 0; // the part stands right before the code
+    const auto end = code - part_columns;
+    std::string joined_title;
     for (auto part = title; part != end; ++part)
-        whole += (whole.empty() ? "" : " ") + *part;
-    if (!lessons.matches_lesson(whole))
+        joined_title += (joined_title.empty() ? "" : " ") + *part;
+    if (!lessons.matches_lesson(joined_title))
         return row;
-    *title = std::move(whole);
+    *title = std::move(joined_title);
     // The code stays in its column, however many cells the title had.
-    const auto wanted = static_cast<std::ptrdiff_t>(video - first) - between;
+    const auto wanted = static_cast<std::ptrdiff_t>(video - first) - part_columns;
     if (end - title >= wanted)
         row.cells.erase(title + 1, end - (wanted - 1));
     return row;
@@ -151,24 +151,24 @@ void split_titles_from_urls(input::table_row& row)
 {
     for (std::size_t i = 0; i < row.cells.size(); ++i) {
         const auto& cell = row.cells[i];
-        const auto at = std::min(cell.find("http"), cell.find("play.boomstream."));
-        const bool is_video = at != cell.npos && cell.find("boomstream.", at) != cell.npos;
-        if (!is_video || cell.substr(0, at).find('<') != cell.npos) // an <iframe> stays whole
+        const auto url_start = std::min(cell.find("http"), cell.find("play.boomstream."));
+        const bool is_video = url_start != cell.npos && cell.find("boomstream.", url_start) != cell.npos;
+        if (!is_video || cell.substr(0, url_start).find('<') != cell.npos) // an <iframe> stays whole
             continue;
-        const std::string title(base::trimmed(std::string_view(cell).substr(0, at)));
+        const std::string title(base::trimmed(std::string_view(cell).substr(0, url_start)));
         if (title.empty())
             continue;
-        auto address = cell.substr(at);
+        auto address = cell.substr(url_start);
         row.cells[i] = title;
         row.cells.insert(row.cells.begin() + static_cast<std::ptrdiff_t>(++i), std::move(address));
     }
 }
 
 std::string parse_video_title(
-    const input::table_row& row, const media_columns& at, std::size_t column, char separator)
+    const input::table_row& row, const media_columns& columns, std::size_t column, char separator)
 {
     auto out = row.cell(column);
-    if (!at.has_heading)
+    if (!columns.has_heading)
         for (auto i = column + 1; i < row.cells.size(); ++i)
             out += (separator == '\t' ? std::string() : std::string(1, separator)) + ' ' + row.cells[i];
     return out;
@@ -186,16 +186,16 @@ public:
     }
 
     // Fills in what the table has no column for: from the same video, else from the video that it replaces.
-    void fill_missing_fields(media_part& part, const video_columns& at) const
+    void fill_missing_fields(media_part& part, const video_columns& columns) const
     {
         const auto video = videos_.find(part.boom_media);
         const auto same_part = by_lesson_part_.find({part.lesson_id, part.part});
         if (video == videos_.end() && same_part == by_lesson_part_.end())
             return;
         const auto& before = video != videos_.end() ? *video->second : *same_part->second;
-        if (!at.subscription)
+        if (!columns.subscription)
             part.subscription_code = before.subscription_code;
-        if (!at.title)
+        if (!columns.title)
             part.title = before.title;
     }
 
@@ -205,21 +205,21 @@ private:
 };
 
 // The lesson's videos in this row. `parts`: the highest part number so far, per lesson.
-std::vector<media_part> parse_row_videos(const input::table_row& row, const media_columns& at,
+std::vector<media_part> parse_row_videos(const input::table_row& row, const media_columns& columns,
     const course_lessons& lessons, const existing_videos& existing, char separator,
     std::map<std::int64_t, int>& parts)
 {
     std::vector<media_part> out;
-    const auto lesson_id = resolve_row_lesson(row, at, lessons);
+    const auto lesson_id = resolve_row_lesson(row, columns, lessons);
     auto& last = parts[lesson_id];
     auto part = last + 1;
-    if (const auto& cell = at.part ? row.cell(*at.part) : std::string(); !cell.empty()) {
+    if (const auto& cell = columns.part ? row.cell(*columns.part) : std::string(); !cell.empty()) {
         const auto number = input::parse_integer(cell).value.value_or(0);
         if (number < 1 || number > max_parts)
-            throw media_row_error{make_message(say("The part number must be from 1 to 99."))};
+            throw media_row_error{make_message(msg("The part number must be from 1 to 99."))};
         part = static_cast<int>(number);
     }
-    for (const auto& video : at.videos) {
+    for (const auto& video : columns.videos) {
         if (row.cell(video.code).empty())
             continue;
         media_part entry;
@@ -229,19 +229,19 @@ std::vector<media_part> parse_row_videos(const input::table_row& row, const medi
         if (std::any_of(
                 out.begin(), out.end(), [&](const auto& o) { return o.boom_media == entry.boom_media; }))
             continue; // the row has both the video's URL and its code
-        std::string_view wrong =
-            say("A subscription code can have up to 64 letters, digits, hyphens and underscores.");
+        std::string_view invalid_code_text =
+            msg("A subscription code can have up to 64 letters, digits, hyphens and underscores.");
         try {
             if (const auto& code = video.subscription ? row.cell(*video.subscription) : std::string();
                 !code.empty())
                 entry.subscription_code = validate_subscription_code(code, "subscription_code");
-            wrong = say("The title must be one line of up to 200 characters.");
+            invalid_code_text = msg("The title must be one line of up to 200 characters.");
             if (video.title)
                 entry.title =
-                    validate_line(parse_video_title(row, at, *video.title, separator), "title", 200);
+                    validate_line(parse_video_title(row, columns, *video.title, separator), "title", 200);
         }
         catch (const request_error&) {
-            throw media_row_error{make_message(wrong)};
+            throw media_row_error{make_message(invalid_code_text)};
         }
         existing.fill_missing_fields(entry, video);
         last = std::max(last, part++);
@@ -264,23 +264,23 @@ media_table read_media_table(std::string_view text, const media_catalog& media)
         throw no_videos_error();
     const course_lessons lessons(media.structure);
     const existing_videos existing(media.existing);
-    const auto at =
+    const auto columns =
         detect_columns(table, [&](const std::string& cell) { return lessons.matches_lesson(cell); });
     media_table out;
-    out.unused = at.unused;
+    out.unused = columns.unused;
     const auto add = [&](int line, media_part video, input::error_message error) {
         out.lines.push_back(line);
         out.rows.push_back(std::move(video));
         out.errors.push_back(std::move(error));
     };
     std::map<std::int64_t, int> parts;
-    for (auto i = at.first_row; i < table.rows.size(); ++i) {
-        const auto row = rejoin_split_title(table.rows[i], at, lessons);
-        if (std::all_of(at.videos.begin(), at.videos.end(),
+    for (auto i = columns.first_row; i < table.rows.size(); ++i) {
+        const auto row = rejoin_split_title(table.rows[i], columns, lessons);
+        if (std::all_of(columns.videos.begin(), columns.videos.end(),
                 [&](const video_columns& video) { return row.cell(video.code).empty(); }))
             continue;
         try {
-            for (auto& m : parse_row_videos(row, at, lessons, existing, table.separator, parts))
+            for (auto& m : parse_row_videos(row, columns, lessons, existing, table.separator, parts))
                 add(row.line, std::move(m), {});
         }
         catch (media_row_error& wrong) {

@@ -6,10 +6,10 @@ namespace coursegate::web_gateway {
 
 std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& course,
     const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
-    const student_status& who, base::time_point now)
+    const student_status& student, base::time_point now)
 {
-    const auto is = evaluate_access(course, before, who, now);
-    const auto would_be = evaluate_access(course, after, who, now);
+    const auto is = evaluate_access(course, before, student, now);
+    const auto would_be = evaluate_access(course, after, student, now);
     std::vector<std::int64_t> out;
     for (std::size_t i = 0; i < after.size(); ++i)
         if (would_be[i].open && !is[i].open)
@@ -17,10 +17,10 @@ std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& course,
     return out;
 }
 
-bool is_outside_course(const student_status& who)
+bool is_outside_course(const student_status& student)
 {
-    return !who.joined_at && who.entitlements.empty() &&
-           std::none_of(who.lessons.begin(), who.lessons.end(),
+    return !student.joined_at && student.entitlements.empty() &&
+           std::none_of(student.lessons.begin(), student.lessons.end(),
                [](const lesson_status& l) { return l.is_held_permanently(); });
 }
 
@@ -54,22 +54,23 @@ std::vector<std::optional<base::time_point>> former_rule_times(const std::vector
     return out;
 }
 
-std::vector<std::int64_t> lessons_unlocked_only_by(
-    const courses::course& course, const rule_change& change, const student_status& who, base::time_point now)
+std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& course, const rule_change& change,
+    const student_status& student, base::time_point now)
 {
     const auto& after = change.after;
-    if (std::ranges::all_of(who.lessons, [](const lesson_status& lesson) { return lesson.unlocks.empty(); }))
+    if (std::ranges::all_of(
+            student.lessons, [](const lesson_status& lesson) { return lesson.unlocks.empty(); }))
         return {};
     // Leaving, a closure and the end of access would hide what the rules say, and each can be reversed.
     auto running = course;
     running.access_until.reset();
-    auto newcomer = who;
+    auto newcomer = student;
     newcomer.has_left = false;
     newcomer.own_end.reset();
     newcomer.is_closed = false;
     for (auto& lesson : newcomer.lessons)
         lesson.unlocks.clear();
-    const auto is = evaluate_access(running, change.before, newcomer, now);
+    const auto current = evaluate_access(running, change.before, newcomer, now);
     const auto would_be = evaluate_access(running, after, newcomer, now);
     const auto is_still_earned_in = [&](std::int64_t lesson_id) {
         const auto found = std::ranges::find(after, lesson_id, &unlock_conditions::lesson_id);
@@ -77,17 +78,17 @@ std::vector<std::int64_t> lessons_unlocked_only_by(
             return false;
         const auto i = static_cast<std::size_t>(found - after.begin());
         return would_be[i].basis ||
-               (found->is_removed && found->rule == rule_kind::on_pass && who.lessons[i].passed);
+               (found->is_removed && found->rule == rule_kind::on_pass && student.lessons[i].passed);
     };
     std::vector<std::int64_t> out;
     for (std::size_t i = 0; i < after.size(); ++i) {
-        const auto& lesson = who.lessons[i];
+        const auto& lesson = student.lessons[i];
         const auto is_kept = [&](const courses::unlock& held) {
             const bool predates_rule = held.unlocked_at < change.former_rule_times[i];
             return (held.is_permanent() || !lesson.is_held_permanently()) &&
                    (predates_rule || is_still_earned_in(held.lesson_id));
         };
-        if (!lesson.unlocks.empty() && is[i].basis && !would_be[i].basis &&
+        if (!lesson.unlocks.empty() && current[i].basis && !would_be[i].basis &&
             std::ranges::none_of(lesson.unlocks, is_kept))
             out.push_back(after[i].lesson_id);
     }

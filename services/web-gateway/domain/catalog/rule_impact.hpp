@@ -17,10 +17,10 @@ namespace coursegate::web_gateway {
 // lessons, under two sets of rules.
 std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& course,
     const std::vector<unlock_conditions>& before, const std::vector<unlock_conditions>& after,
-    const student_status& who, base::time_point now);
+    const student_status& student, base::time_point now);
 
 // The person has nothing to do with the course: is not enrolled, and has nothing open.
-bool is_outside_course(const student_status& who);
+bool is_outside_course(const student_status& student);
 
 // The rules with the rule of one scope replaced; an empty `rule` removes it.
 std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std::string& scope,
@@ -44,6 +44,6 @@ struct rule_change
 // The student's unlocked lessons that `before` allows, and that nothing would unlock under `after`: no rule, pass,
 // purchase or manual grant. Videos that the student had before the former rule, or earned in another lesson, are left out.
 std::vector<std::int64_t> lessons_unlocked_only_by(const courses::course& course, const rule_change& change,
-    const student_status& who, base::time_point now);
+    const student_status& student, base::time_point now);
 
 } // namespace coursegate::web_gateway

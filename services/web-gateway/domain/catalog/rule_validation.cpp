@@ -48,7 +48,7 @@ access_rule validate_rule(std::int64_t course_id, const std::string& scope,
     return out;
 }
 
-void reject_env_overrides(const course_settings& desired, const course_settings& given)
+void reject_env_overrides(const course_settings& desired, const course_settings& from_env)
 {
     const auto refuse = [](const char* field, const char* variable) {
         throw request_error(error_kind::conflict, slug::set_by_environment,
@@ -56,24 +56,24 @@ void reject_env_overrides(const course_settings& desired, const course_settings&
                 " there and restart it.",
             field);
     };
-    if (desired.stepik_client_id && desired.stepik_client_id != given.stepik_client_id)
+    if (desired.stepik_client_id && desired.stepik_client_id != from_env.stepik_client_id)
         refuse("stepik_client_id", "STEPIK_CLIENT_ID");
-    if (desired.stepik_client_secret && desired.stepik_client_secret != given.stepik_client_secret)
+    if (desired.stepik_client_secret && desired.stepik_client_secret != from_env.stepik_client_secret)
         refuse("stepik_client_secret", "STEPIK_CLIENT_SECRET");
     // The author may set these two unless the environment gives them.
-    if (desired.boomstream_api_key && given.boomstream_api_key &&
-        desired.boomstream_api_key != given.boomstream_api_key)
+    if (desired.boomstream_api_key && from_env.boomstream_api_key &&
+        desired.boomstream_api_key != from_env.boomstream_api_key)
         refuse("boomstream_api_key", "BOOMSTREAM_API_KEY");
-    if (desired.default_subscription && given.default_subscription &&
-        desired.default_subscription != given.default_subscription)
+    if (desired.default_subscription && from_env.default_subscription &&
+        desired.default_subscription != from_env.default_subscription)
         refuse("default_subscription", "BOOMSTREAM_SUBSCRIPTION");
 }
 
-std::string credentials_source(const course_settings& desired, const std::optional<course_settings>& given)
+std::string credentials_source(const course_settings& desired, const std::optional<course_settings>& from_env)
 {
-    if (!given || given->id != desired.id)
+    if (!from_env || from_env->id != desired.id)
         return "admin";
-    reject_env_overrides(desired, *given);
+    reject_env_overrides(desired, *from_env);
     return "environment";
 }
 

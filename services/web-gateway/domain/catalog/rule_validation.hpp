@@ -24,10 +24,11 @@ std::int64_t validate_scope(
 
 // An author may not change a value that the environment gives, because the next start would restore it. Throws
 // `request_error` (set_by_environment) naming the field. Sending the same value is not a change.
-void reject_env_overrides(const course_settings& desired, const course_settings& given);
+void reject_env_overrides(const course_settings& desired, const course_settings& from_env);
 
 // The source of the keys of the course in `desired`: "environment" for the environment's course (after the check
 // above), else "admin".
-std::string credentials_source(const course_settings& desired, const std::optional<course_settings>& given);
+std::string credentials_source(
+    const course_settings& desired, const std::optional<course_settings>& from_env);
 
 } // namespace coursegate::web_gateway

@@ -8,13 +8,13 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr auto group_is_unsuitable =
-    say("This is a “group” subscription, where one code unlocks all videos. Use a “single” "
+    msg("This is a “group” subscription, where one code unlocks all videos. Use a “single” "
         "subscription.");
 constexpr auto subscription_is_shared =
-    say("Free lessons require a separate subscription that students do not use.");
+    msg("Free lessons require a separate subscription that students do not use.");
 
 } // namespace
 
@@ -24,16 +24,16 @@ std::string validate_subscription_type(std::string_view text, const std::string&
 }
 
 subscription_change plan_subscription_change(const media_catalog& media, const std::string& code,
-    const std::string& kind, const std::optional<std::set<std::string>>& listed)
+    const std::string& kind, const std::optional<std::set<std::string>>& subscription_videos)
 {
     subscription_change out{code, kind, media.existing};
     std::erase_if(out.videos, [&](const media_part& video) {
         return video.subscription_code && type_of_subscription(media, *video.subscription_code) == "single";
     });
-    if (listed) {
+    if (subscription_videos) {
         out.missing = out.videos;
-        std::erase_if(
-            *out.missing, [&](const media_part& video) { return listed->contains(video.boom_media); });
+        std::erase_if(*out.missing,
+            [&](const media_part& video) { return subscription_videos->contains(video.boom_media); });
     }
     return out;
 }
@@ -46,10 +46,10 @@ std::string_view subscription_change_error(
     if (change.code == course.free_lessons_subscription_code)
         return subscription_is_shared;
     if (change.missing && !change.missing->empty())
-        return say("Some course videos are missing from the subscription. Add them in Boomstream, then check "
+        return msg("Some course videos are missing from the subscription. Add them in Boomstream, then check "
                    "again.");
     if ((change.kind.empty() || !change.missing) && !is_confirmed)
-        return say("Boomstream does not report the type or the videos of this subscription. Check both in "
+        return msg("Boomstream does not report the type or the videos of this subscription. Check both in "
                    "Boomstream, then confirm.");
     return {};
 }

@@ -23,9 +23,9 @@ struct subscription_change
     std::optional<std::vector<media_part>> missing{};
 };
 
-// `listed` holds the codes of the videos that Boomstream has in the subscription.
+// `subscription_videos` holds the codes of the videos that Boomstream has in the subscription.
 subscription_change plan_subscription_change(const media_catalog& media, const std::string& code,
-    const std::string& kind, const std::optional<std::set<std::string>>& listed);
+    const std::string& kind, const std::optional<std::set<std::string>>& subscription_videos);
 
 // Why the change must not be made, as a translatable message; empty if it may. With `is_confirmed` the author vouches
 // for the type and the videos where Boomstream does not report them.

@@ -32,10 +32,10 @@ std::vector<available_video> list_available_videos(
 std::map<std::int64_t, std::string> match_videos_by_title(
     const media_catalog& media, const std::vector<available_video>& videos)
 {
-    std::set<std::int64_t> have;
+    std::set<std::int64_t> lessons_with_video;
     std::set<std::string> attached;
     for (const auto& m : media.existing) {
-        have.insert(m.lesson_id);
+        lessons_with_video.insert(m.lesson_id);
         attached.insert(m.boom_media);
     }
     const lesson_titles titles(media.structure);
@@ -45,7 +45,7 @@ std::map<std::int64_t, std::string> match_videos_by_title(
             found[*lessons.begin()].insert(video.code);
     std::map<std::int64_t, std::string> out;
     for (const auto& [lesson, codes] : found)
-        if (codes.size() == 1 && !have.contains(lesson) && !attached.contains(*codes.begin()))
+        if (codes.size() == 1 && !lessons_with_video.contains(lesson) && !attached.contains(*codes.begin()))
             out.emplace(lesson, *codes.begin());
     return out;
 }
@@ -64,16 +64,16 @@ std::map<std::int64_t, const media_part*> first_part_by_lesson(const media_catal
 std::vector<media_part> apply_video_choices(
     const media_catalog& media, const std::map<std::int64_t, std::optional<available_video>>& choices)
 {
-    const auto firsts = first_part_by_lesson(media);
+    const auto first_parts = first_part_by_lesson(media);
     std::vector<media_part> out;
     for (const auto& m : media.existing)
-        if (!choices.contains(m.lesson_id) || firsts.at(m.lesson_id) != &m)
+        if (!choices.contains(m.lesson_id) || first_parts.at(m.lesson_id) != &m)
             out.push_back(m);
     for (const auto& [lesson, video] : choices) {
         if (!video)
             continue;
-        const auto first = firsts.find(lesson);
-        const auto* const before = first == firsts.end() ? nullptr : first->second;
+        const auto first = first_parts.find(lesson);
+        const auto* const before = first == first_parts.end() ? nullptr : first->second;
         if (before != nullptr && before->boom_media == video->code) {
             out.push_back(*before);
             continue;

@@ -37,14 +37,14 @@ base::result<feed_cursor> parse_feed_cursor(std::string_view text)
         return base::fail(base::errc::malformed, "an event ID must have the format xid.seq");
     };
     std::vector<std::uint64_t> numbers;
-    for (std::size_t at = 0; at <= text.size();) {
-        const auto dot = std::min(text.find('.', at), text.size());
+    for (std::size_t start = 0; start <= text.size();) {
+        const auto dot = std::min(text.find('.', start), text.size());
         std::uint64_t number = 0;
-        const auto parsed = std::from_chars(text.data() + at, text.data() + dot, number);
+        const auto parsed = std::from_chars(text.data() + start, text.data() + dot, number);
         if (parsed.ec != std::errc() || parsed.ptr != text.data() + dot)
             return malformed();
         numbers.push_back(number);
-        at = dot + 1;
+        start = dot + 1;
     }
     if (numbers.size() < 2 || numbers[1] > std::numeric_limits<std::int64_t>::max())
         return malformed();

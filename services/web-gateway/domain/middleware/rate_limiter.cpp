@@ -16,18 +16,18 @@ rate_limit_status rate_limiter::try_acquire(const std::string& caller, clock::ti
     auto& full_at = full_at_.try_emplace(caller, now).first->second;
     const auto missing = std::max(full_at, now) - now; // the missing tokens, as time to refill
     const auto after = missing + refill_interval_;
-    const auto whole = refill_interval_ * limit_;
+    const auto window = refill_interval_ * limit_;
 
     rate_limit_status out;
     out.limit = limit_;
-    out.allowed = after <= whole;
+    out.allowed = after <= window;
     const auto left = out.allowed ? after : missing;
     full_at = now + left;
-    out.remaining = static_cast<int>((whole - left) / refill_interval_);
+    out.remaining = static_cast<int>((window - left) / refill_interval_);
     out.reset_after = std::chrono::ceil<std::chrono::seconds>(left);
     if (!out.allowed)
         out.retry_after =
-            std::max(std::chrono::seconds(1), std::chrono::ceil<std::chrono::seconds>(after - whole));
+            std::max(std::chrono::seconds(1), std::chrono::ceil<std::chrono::seconds>(after - window));
     return out;
 }
 
@@ -37,7 +37,7 @@ void rate_limiter::prune_full_buckets(clock::time_point now)
 {
     if (full_at_.size() < prune_at_size_)
         return;
-    std::erase_if(full_at_, [&](const auto& one) { return one.second <= now; });
+    std::erase_if(full_at_, [&](const auto& bucket) { return bucket.second <= now; });
     prune_at_size_ = std::max<std::size_t>(1000, 2 * full_at_.size());
 }
 

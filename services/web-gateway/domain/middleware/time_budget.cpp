@@ -7,7 +7,7 @@ namespace coursegate::web_gateway {
 void time_budget::charge(const std::string& caller, clock::duration cost, clock::time_point start)
 {
     if (refilled_at_.size() >= prune_at_size_) {
-        std::erase_if(refilled_at_, [&](const auto& one) { return one.second <= start; });
+        std::erase_if(refilled_at_, [&](const auto& entry) { return entry.second <= start; });
         prune_at_size_ = 2 * refilled_at_.size() + 1000;
     }
     auto& refilled_at = refilled_at_[caller];

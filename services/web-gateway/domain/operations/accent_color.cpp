@@ -17,17 +17,18 @@ double luminance(const color& rgb)
 
 color mix_colors(const color& from, const color& to, double share)
 {
-    const auto one = [share](std::uint8_t a, std::uint8_t b) {
+    const auto mix_channel = [share](std::uint8_t a, std::uint8_t b) {
         return static_cast<std::uint8_t>(std::lround(a + (b - a) * share));
     };
-    return {one(from.red, to.red), one(from.green, to.green), one(from.blue, to.blue)};
+    return {
+        mix_channel(from.red, to.red), mix_channel(from.green, to.green), mix_channel(from.blue, to.blue)};
 }
 
 int hex_digit_value(char c)
 {
     constexpr std::string_view digits = "0123456789abcdef";
-    const auto at = digits.find(c >= 'A' && c <= 'F' ? static_cast<char>(c - 'A' + 'a') : c);
-    return at == std::string_view::npos ? -1 : static_cast<int>(at);
+    const auto position = digits.find(c >= 'A' && c <= 'F' ? static_cast<char>(c - 'A' + 'a') : c);
+    return position == std::string_view::npos ? -1 : static_cast<int>(position);
 }
 
 std::string theme_css(const theme_colors& theme, const color& preferred)
@@ -64,9 +65,9 @@ std::string to_string(const color& rgb)
     return out;
 }
 
-double contrast_ratio(const color& one, const color& other)
+double contrast_ratio(const color& first, const color& second)
 {
-    const auto [dark, light] = std::minmax({luminance(one), luminance(other)});
+    const auto [dark, light] = std::minmax({luminance(first), luminance(second)});
     return (light + 0.05) / (dark + 0.05);
 }
 

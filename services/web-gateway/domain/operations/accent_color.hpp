@@ -22,7 +22,7 @@ std::optional<color> parse_color(std::string_view text); // "#1a56c4"
 std::string to_string(const color& rgb);
 
 // By WCAG 2: from 1 to 21. Text needs 4.5.
-double contrast_ratio(const color& one, const color& other);
+double contrast_ratio(const color& first, const color& second);
 inline constexpr double min_text_contrast = 4.5;
 
 // One theme of site.css: the backgrounds of links, and the text color of buttons.

@@ -20,10 +20,10 @@ access_remedy remedy_for_video(const courses::access_trail& trail)
 
 } // namespace
 
-access_remedy remedy_for(const courses::access_trail& trail, courses::stage at)
+access_remedy remedy_for(const courses::access_trail& trail, courses::stage stage)
 {
     using enum courses::stage;
-    switch (at) {
+    switch (stage) {
     case open:
         return std::ranges::any_of(trail.grants, &courses::trail_grant::has_no_devices)
                    ? access_remedy::allow_devices

@@ -22,6 +22,6 @@ enum class access_remedy
     review_failure,
 };
 
-access_remedy remedy_for(const courses::access_trail& trail, courses::stage at);
+access_remedy remedy_for(const courses::access_trail& trail, courses::stage stage);
 
 } // namespace coursegate::web_gateway

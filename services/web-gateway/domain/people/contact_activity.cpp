@@ -6,22 +6,22 @@
 namespace coursegate::web_gateway {
 namespace {
 
-bool may_read_activity(const site::staff_rights& may, const activity_row& row)
+bool may_read_activity(const site::staff_rights& rights, const activity_row& row)
 {
-    if (row.for_authors ? may.changes_all : may.sees_all)
+    if (row.for_authors ? rights.changes_all : rights.sees_all)
         return true;
     return !row.courses.empty() &&
-           std::ranges::all_of(row.courses, [&](std::int64_t id) { return may.own.contains(id); });
+           std::ranges::all_of(row.courses, [&](std::int64_t id) { return rights.own_courses.contains(id); });
 }
 
 } // namespace
 
-std::vector<activity_section> visible_activity(
-    const site::visitor& who, const std::vector<activity_kind>& kinds, const std::vector<activity_row>& rows)
+std::vector<activity_section> visible_activity(const site::visitor& viewer,
+    const std::vector<activity_kind>& kinds, const std::vector<activity_row>& rows)
 {
     std::vector<activity_section> out;
     for (const auto& kind : kinds) {
-        const auto may = site::rights_of(who, kind.needs);
+        const auto may = site::rights_of(viewer, kind.needs);
         activity_section section{kind, {}};
         for (const auto& row : rows)
             if (row.kind == kind.name && may_read_activity(may, row))

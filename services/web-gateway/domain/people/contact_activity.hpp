@@ -45,9 +45,9 @@ struct activity_section
     std::vector<activity_row> rows; // at least one
 };
 
-// The rows that `who` may read, by kind. Kinds and rows keep their order.
-std::vector<activity_section> visible_activity(
-    const site::visitor& who, const std::vector<activity_kind>& kinds, const std::vector<activity_row>& rows);
+// The rows that `viewer` may read, by kind. Kinds and rows keep their order.
+std::vector<activity_section> visible_activity(const site::visitor& viewer,
+    const std::vector<activity_kind>& kinds, const std::vector<activity_row>& rows);
 
 // One sum for each currency in which something was paid, even if all of it was refunded.
 std::vector<base::money> total_paid(const std::vector<activity_section>& sections);

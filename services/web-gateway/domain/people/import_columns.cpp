@@ -60,9 +60,9 @@ std::string normalize_heading(std::string_view heading)
             out.remove_prefix(own.size());
             break;
         }
-    for (const std::string_view whose : {" ученика", " студента", " учня"})
-        if (out.ends_with(whose))
-            out.remove_suffix(whose.size());
+    for (const std::string_view suffix : {" ученика", " студента", " учня"})
+        if (out.ends_with(suffix))
+            out.remove_suffix(suffix.size());
     return std::string(base::trimmed(out, " *:?."));
 }
 

@@ -22,7 +22,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_imported_email_length = 254;
 constexpr std::size_t max_name_length = 100;
@@ -36,8 +36,9 @@ constexpr auto no_index = static_cast<std::size_t>(-1);
 // An email address, and no nick such as @anna.
 bool contains_email(const std::string& cell)
 {
-    const auto at = cell.find('@');
-    return at != cell.npos && at > 0 && std::string_view(" (/").find(cell[at - 1]) == std::string_view::npos;
+    const auto at_sign = cell.find('@');
+    return at_sign != cell.npos && at_sign > 0 &&
+           std::string_view(" (/").find(cell[at_sign - 1]) == std::string_view::npos;
 }
 
 // Whether the cell is a placeholder for no value: a word such as "none", a spreadsheet's error, or a form's
@@ -121,7 +122,7 @@ input::table_error ambiguous_email_error(
         all += (all.empty() ? "" : ", ") + truncate_heading(names.cell(c));
     input::error_message out;
     out.text =
-        say("Several columns contain email addresses: {columns}. Rename the one with student addresses "
+        msg("Several columns contain email addresses: {columns}. Rename the one with student addresses "
             "to “Email”.");
     out.values = {{"columns", all}};
     return input::table_error(out);
@@ -158,7 +159,7 @@ std::size_t find_email_column(const input::table& table, std::size_t heading, st
         throw ambiguous_email_error(table.rows[heading == no_index ? first_row : heading], found);
     if (heading != no_index && likeness == 0)
         throw input::table_error(
-            {std::string(say(
+            {std::string(msg(
                  "The addresses in the column “{column}” do not seem to be those of students. If they are, rename it to “Email”.")),
                 {{"column", truncate_heading(table.rows[heading].cell(found[0]))}}});
     return found[0];
@@ -177,7 +178,7 @@ bool has_only_stepik_links(const input::table& table, std::size_t first_row, std
 
 void map_header_columns(layout& table_layout, const input::table& table, const input::table_row& heading)
 {
-    std::set<student_column> taken{student_column::none};
+    std::set<student_column> assigned_columns{student_column::none};
     for (const auto& name : heading.cells) {
         const auto column_index = table_layout.columns.size();
         const bool has_stepik_ids = (column_index == 0 && is_stepik_gradebook(heading.cells)) ||
@@ -185,7 +186,8 @@ void map_header_columns(layout& table_layout, const input::table& table, const i
                                         has_only_stepik_links(table, table_layout.first_row, column_index));
         const auto column =
             has_stepik_ids ? student_column::stepik_user_id : student_column_for_heading(name);
-        table_layout.columns.push_back(taken.insert(column).second ? column : student_column::none);
+        table_layout.columns.push_back(
+            assigned_columns.insert(column).second ? column : student_column::none);
     }
 }
 
@@ -232,8 +234,8 @@ std::string parse_locale_cell(const std::string& cell)
         {"английский", "en"},
         {"англійська", "en"},
     });
-    const auto whole = input::fold_for_comparison(cell);
-    const auto written = whole.substr(0, whole.find_first_of("-_")); // ru-RU
+    const auto folded = input::fold_for_comparison(cell);
+    const auto written = folded.substr(0, folded.find_first_of("-_")); // ru-RU
     for (const auto& [word, locale] : words)
         if (written == input::fold_for_comparison(word))
             return std::string(locale);
@@ -265,9 +267,9 @@ input::table_error no_email_column_error(const layout& table_layout)
     const bool has_stepik = std::find(table_layout.columns.begin(), table_layout.columns.end(),
                                 student_column::stepik_user_id) != table_layout.columns.end();
     return input::table_error({std::string(
-        has_stepik ? say("The table has Stepik IDs but no email addresses. You do not need to import these "
+        has_stepik ? msg("The table has Stepik IDs but no email addresses. You do not need to import these "
                          "students: they can sign in with Stepik.")
-                   : say("No column contains email addresses."))});
+                   : msg("No column contains email addresses."))});
 }
 
 layout detect_layout(const input::table& table)
@@ -312,11 +314,11 @@ void parse_full_name(new_user& params, const std::string& cell, bool is_surname_
     const auto blank = is_surname_first ? name.find(' ') : name.rfind(' ');
     const auto before = name.substr(0, blank);
     const auto behind = blank == name.npos ? std::string() : name.substr(blank + 1);
-    const bool is_one = behind.empty();
+    const bool is_one_word = behind.empty();
     params.first_name =
-        validate_line(is_surname_first && !is_one ? behind : before, "first_name", max_name_length);
+        validate_line(is_surname_first && !is_one_word ? behind : before, "first_name", max_name_length);
     params.last_name =
-        validate_line(is_surname_first && !is_one ? before : behind, "last_name", max_name_length);
+        validate_line(is_surname_first && !is_one_word ? before : behind, "last_name", max_name_length);
 }
 
 void parse_cell(student_row& student, student_column column, const std::string& cell,
@@ -334,7 +336,7 @@ void parse_cell(student_row& student, student_column column, const std::string& 
     if (input::has_invalid_bytes(cell))
         throw invalid(
             field, input::error_message{std::string(
-                       say("This row contains an unreadable character. Save the file as “CSV UTF-8”."))});
+                       msg("This row contains an unreadable character. Save the file as “CSV UTF-8”."))});
     switch (column) {
     case student_column::none:
         break;
@@ -373,26 +375,26 @@ student_row parse_row(
 {
     student_row out;
     out.line = row.line;
-    const auto take = [&](student_column column, const std::string& cell) {
+    const auto read_cell = [&](student_column column, const std::string& cell) {
         try {
             parse_cell(out, column, cell, countries);
         }
         catch (const request_error& error) {
-            row_error why{error.field(), error.slug(), error.user_message()};
+            row_error warning{error.field(), error.slug(), error.user_message()};
             if (column == student_column::email)
-                out.error = std::move(why);
+                out.error = std::move(warning);
             else
-                out.add_warning(std::move(why));
+                out.add_warning(std::move(warning));
         }
     };
     std::string beside_email;
     for (const auto& [i, column] : table_layout.used) {
         const auto& cell = row.cell(i);
-        take(column, is_empty_placeholder(cell, column) ? std::string() : cell);
+        read_cell(column, is_empty_placeholder(cell, column) ? std::string() : cell);
         if (column == student_column::email)
             beside_email = parse_named_address(cell).name;
     }
-    take(student_column::name_then_surname, beside_email); // used only if no column gave a name
+    read_cell(student_column::name_then_surname, beside_email); // used only if no column gave a name
     return out;
 }
 
@@ -438,12 +440,12 @@ void flag_duplicates(std::vector<student_row>& rows)
 
 } // namespace
 
-void student_row::add_warning(row_error why)
+void student_row::add_warning(row_error problem)
 {
     if (warning)
-        warning->column += "," + why.column;
+        warning->column += "," + problem.column;
     else
-        warning = std::move(why);
+        warning = std::move(problem);
 }
 
 student_table parse_student_table(std::string_view bytes, const std::vector<std::string>& countries)
@@ -470,7 +472,8 @@ student_table parse_student_table(std::string_view bytes, const std::vector<std:
         return row.cells.size() > table_layout.columns.size();
     };
     const auto wide = static_cast<std::size_t>(std::count_if(first, table.rows.end(), is_wide));
-    const bool is_torn = table_layout.is_named && 2 * wide < table.rows.size() - table_layout.first_row;
+    const bool are_wide_rows_misaligned =
+        table_layout.is_named && 2 * wide < table.rows.size() - table_layout.first_row;
     // Row numbers and checkboxes may continue below the last student.
     const auto is_empty = [&](const input::table_row& row) {
         return std::all_of(table_layout.used.begin(), table_layout.used.end(),
@@ -480,7 +483,7 @@ student_table parse_student_table(std::string_view bytes, const std::vector<std:
         if (is_empty(*row))
             continue;
         out.rows.push_back(parse_row(*row, table_layout, countries));
-        if (is_torn && is_wide(*row) && !out.rows.back().error)
+        if (are_wide_rows_misaligned && is_wide(*row) && !out.rows.back().error)
             keep_only_email(out.rows.back(), *row);
     }
     flag_duplicates(out.rows);

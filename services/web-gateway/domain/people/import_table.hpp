@@ -32,7 +32,7 @@ struct student_row
     // What was left out of `values`: `column` lists the fields with commas, and the rest explains the first of them.
     std::optional<row_error> warning{};
 
-    void add_warning(row_error why);
+    void add_warning(row_error problem);
 };
 
 struct student_table

@@ -5,19 +5,19 @@ namespace coursegate::web_gateway {
 imported_access plan_imported_access(const std::optional<stored_expiry>& stored,
     const std::optional<base::time_point>& imported, base::time_point now)
 {
-    const bool will_have = !imported || *imported > now;
+    const bool will_have_access = !imported || *imported > now;
     if (!stored)
-        return {imported, imported.has_value(), will_have ? "gains" : "stays_ended"};
-    const bool has_now = !stored->until || *stored->until > now;
-    if (!has_now && !will_have) // a deactivation has no date, so each import would bring another
+        return {imported, imported.has_value(), will_have_access ? "gains" : "stays_ended"};
+    const bool has_access = !stored->until || *stored->until > now;
+    if (!has_access && !will_have_access) // a deactivation has no date, so each import would bring another
         return {stored->until, false, "stays_ended"};
     if (stored->until == imported)
         return {imported, false, "keeps"};
     if (stored->is_decided_here)
         return {stored->until, false, "overridden"};
-    if (!will_have)
+    if (!will_have_access)
         return {imported, true, "loses"};
-    return {imported, true, has_now ? "keeps" : "gains"};
+    return {imported, true, has_access ? "keeps" : "gains"};
 }
 
 } // namespace coursegate::web_gateway

@@ -20,11 +20,11 @@ bool has_at_sign(std::string_view text)
 std::vector<std::string> split(std::string_view text, std::string_view marks)
 {
     std::vector<std::string> out;
-    for (std::size_t at = 0; at <= text.size();) {
-        const auto end = std::min(text.find_first_of(marks, at), text.size());
-        if (const auto part = base::trimmed(text.substr(at, end - at)); !part.empty())
+    for (std::size_t start = 0; start <= text.size();) {
+        const auto end = std::min(text.find_first_of(marks, start), text.size());
+        if (const auto part = base::trimmed(text.substr(start, end - start)); !part.empty())
             out.emplace_back(part);
-        at = end + 1;
+        start = end + 1;
     }
     return out;
 }
@@ -94,12 +94,12 @@ std::string join_cells(const input::table_row& row, char separator)
 named_address parse_named_address(const std::string& cell)
 {
     const auto text = input::normalize_ascii(cell);
-    const auto at = text.find('@');
-    if (at == text.npos || text.find('@', at + 1) != text.npos)
+    const auto at_sign = text.find('@');
+    if (at_sign == text.npos || text.find('@', at_sign + 1) != text.npos)
         return {cell};
-    const auto blank = text.rfind(' ', at);
+    const auto blank = text.rfind(' ', at_sign);
     const auto begin = blank == text.npos ? 0 : blank + 1;
-    const auto end = std::min(text.find(' ', at), text.size());
+    const auto end = std::min(text.find(' ', at_sign), text.size());
     const auto before = base::trimmed(std::string_view(text).substr(0, begin));
     const auto behind = base::trimmed(std::string_view(text).substr(end));
     if (!(text[begin] == '<' || can_precede_address(before)) || !can_follow_address(behind))

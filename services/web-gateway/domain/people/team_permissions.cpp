@@ -26,31 +26,31 @@ bool is_seller_permission(right permission)
 
 std::set<right> parse_permissions(const std::vector<std::string>& names)
 {
-    using texts::say;
+    using texts::msg;
     std::set<right> out;
     for (const auto& name : names) {
-        const auto one = slices::parse_right(name);
-        if (!one || std::ranges::count(slices::grantable_rights, *one) == 0)
+        const auto permission = slices::parse_right(name);
+        if (!permission || std::ranges::count(slices::grantable_rights, *permission) == 0)
             throw invalid("permissions", "Unknown permission.");
-        out.insert(*one);
+        out.insert(*permission);
     }
     if (out.empty())
-        throw invalid_permissions_error(say("Select at least one permission."));
+        throw invalid_permissions_error(msg("Select at least one permission."));
     if (out.contains(right::sign_in_links) && !out.contains(right::students))
-        throw invalid_permissions_error(say("Sign-in links also require the “Students” permission."));
+        throw invalid_permissions_error(msg("Sign-in links also require the “Students” permission."));
     if ((out.contains(right::refunds) || out.contains(right::large_codes)) && !out.contains(right::sales))
         throw invalid_permissions_error(
-            say("Refunds and large discounts also require the “Sales” permission."));
+            msg("Refunds and large discounts also require the “Sales” permission."));
     if (out.contains(right::exports) && !out.contains(right::students) && !out.contains(right::sales))
-        throw invalid_permissions_error(say("Exports also require the “Students” or “Sales” permission."));
+        throw invalid_permissions_error(msg("Exports also require the “Students” or “Sales” permission."));
     return out;
 }
 
 std::vector<std::string> permission_names(const std::set<right>& rights)
 {
     std::vector<std::string> out;
-    for (const auto one : rights)
-        out.emplace_back(slices::to_string(one));
+    for (const auto permission : rights)
+        out.emplace_back(slices::to_string(permission));
     return out;
 }
 

@@ -11,10 +11,10 @@ namespace {
 constexpr std::int64_t clock_skew = 300; // seconds; what Google's own library allows
 constexpr std::int64_t max_token_lifetime = 24 * 3600;
 
-bool issuer_matches(const std::string& text, const std::string& wanted)
+bool issuer_matches(const std::string& text, const std::string& expected)
 {
     // Google's own tokens may leave the scheme out.
-    return text == wanted || (wanted == "https://accounts.google.com" && text == "accounts.google.com");
+    return text == expected || (expected == "https://accounts.google.com" && text == "accounts.google.com");
 }
 
 } // namespace

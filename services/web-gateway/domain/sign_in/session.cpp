@@ -71,10 +71,10 @@ std::string browser_display_name(std::string_view user_agent)
 std::string safe_redirect_path(std::string_view next)
 {
     const auto path = next.substr(0, next.find_first_of("?#"));
-    const bool is_ours = !next.empty() && next.size() <= max_next_length && next.front() == '/' &&
-                         path.find("//") == path.npos && next.find('\\') == next.npos &&
-                         std::all_of(next.begin(), next.end(), is_printable);
-    return std::string(is_ours ? next : default_redirect_path);
+    const bool is_local_path = !next.empty() && next.size() <= max_next_length && next.front() == '/' &&
+                               path.find("//") == path.npos && next.find('\\') == next.npos &&
+                               std::all_of(next.begin(), next.end(), is_printable);
+    return std::string(is_local_path ? next : default_redirect_path);
 }
 
 std::optional<std::string> find_cookie(std::string_view header, std::string_view name)

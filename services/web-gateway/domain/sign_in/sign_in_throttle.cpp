@@ -22,11 +22,12 @@ clock::duration attempt_interval(double failures, double free, bool has_failed)
     const auto times = failures / free;
     if (times < 1)
         return {};
-    constexpr fractional_seconds at_first{0.01};
-    constexpr fractional_seconds at_last{1};
-    constexpr double slower = 3;
-    const auto own = at_first * times * times;
-    return std::chrono::duration_cast<clock::duration>(has_failed ? own * slower : std::min(own, at_last));
+    constexpr fractional_seconds initial_interval{0.01};
+    constexpr fractional_seconds max_interval{1};
+    constexpr double failure_multiplier = 3;
+    const auto interval = initial_interval * times * times;
+    return std::chrono::duration_cast<clock::duration>(
+        has_failed ? interval * failure_multiplier : std::min(interval, max_interval));
 }
 
 } // namespace
@@ -38,15 +39,15 @@ clock::duration sign_in_throttle::reserve_slot(
     const bool has_failed = failed != failed_at_.end() && now - failed->second < decay_period;
     auto slot = now;
     for (const auto& n : from)
-        if (const auto at = networks_.find(n.name); at != networks_.end())
-            slot = std::max(slot, at->second.next[has_failed]);
+        if (const auto it = networks_.find(n.name); it != networks_.end())
+            slot = std::max(slot, it->second.next[has_failed]);
     if (slot - now > max_delay)
         return slot - now;
     for (const auto& network : from)
-        if (const auto at = networks_.find(network.name); at != networks_.end()) {
+        if (const auto it = networks_.find(network.name); it != networks_.end()) {
             const auto failures =
-                decayed_failures(at->second.failures, now - at->second.counted_at, network.free);
-            at->second.next[has_failed] = slot + attempt_interval(failures, network.free, has_failed);
+                decayed_failures(it->second.failures, now - it->second.counted_at, network.free);
+            it->second.next[has_failed] = slot + attempt_interval(failures, network.free, has_failed);
         }
     return slot - now;
 }
@@ -68,9 +69,9 @@ void sign_in_throttle::prune_expired(clock::time_point now)
 {
     if (networks_.size() + failed_at_.size() < prune_at_size_)
         return;
-    std::erase_if(failed_at_, [&](const auto& one) { return now - one.second >= decay_period; });
-    std::erase_if(networks_, [&](const auto& one) {
-        return decayed_failures(one.second.failures, now - one.second.counted_at, free_failures) == 0;
+    std::erase_if(failed_at_, [&](const auto& entry) { return now - entry.second >= decay_period; });
+    std::erase_if(networks_, [&](const auto& entry) {
+        return decayed_failures(entry.second.failures, now - entry.second.counted_at, free_failures) == 0;
     });
     prune_at_size_ = std::max<std::size_t>(1000, 2 * (networks_.size() + failed_at_.size()));
 }

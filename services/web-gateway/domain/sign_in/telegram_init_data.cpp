@@ -15,9 +15,9 @@ namespace {
 
 using field_map = std::map<std::string, std::string>;
 
-request_error invalid_init_data(const char* what)
+request_error invalid_init_data(const char* reason)
 {
-    return invalid("init_data", std::string("Invalid Telegram Mini App init data: ") + what + ".");
+    return invalid("init_data", std::string("Invalid Telegram Mini App init data: ") + reason + ".");
 }
 
 field_map parse_fields(std::string_view text)
@@ -46,11 +46,11 @@ field_map parse_fields(std::string_view text)
 
 std::string extract_field(field_map& fields, const char* name)
 {
-    const auto at = fields.find(name);
-    if (at == fields.end())
+    const auto it = fields.find(name);
+    if (it == fields.end())
         return {};
-    auto out = std::move(at->second);
-    fields.erase(at);
+    auto out = std::move(it->second);
+    fields.erase(it);
     return out;
 }
 
@@ -71,10 +71,10 @@ bool has_valid_signature(
 // Some clients reuse the same launch data for a day.
 bool is_auth_date_expired(const field_map& fields, base::time_point now)
 {
-    const auto at = fields.find("auth_date");
-    if (at == fields.end())
+    const auto it = fields.find("auth_date");
+    if (it == fields.end())
         throw invalid_init_data("auth_date is missing");
-    const auto& text = at->second;
+    const auto& text = it->second;
     std::int64_t date = 0;
     const auto* end = text.data() + text.size();
     const auto [stopped, ec] = std::from_chars(text.data(), end, date);

@@ -16,10 +16,10 @@ constexpr std::size_t max_fields = 20;
 
 std::int64_t parse_integer_field(const std::map<std::string, std::string>& fields, const std::string& name)
 {
-    const auto at = fields.find(name);
+    const auto it = fields.find(name);
     std::int64_t out = 0;
-    const auto* begin = at == fields.end() ? nullptr : at->second.data();
-    const auto* end = at == fields.end() ? nullptr : begin + at->second.size();
+    const auto* begin = it == fields.end() ? nullptr : it->second.data();
+    const auto* end = it == fields.end() ? nullptr : begin + it->second.size();
     const auto parsed = std::from_chars(begin, end, out);
     if (begin == end || parsed.ec != std::errc() || parsed.ptr != end || out <= 0)
         throw invalid(name, "Telegram sign-in data is missing a numeric field.");
@@ -51,11 +51,11 @@ widget_login verify_widget_login(const std::vector<std::pair<std::string, std::s
         throw invalid("hash", "Telegram sign-in data has an invalid signature.");
 
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(now.time_since_epoch()).count();
-    const auto at = parse_integer_field(sorted, "auth_date");
+    const auto auth_date = parse_integer_field(sorted, "auth_date");
     constexpr std::int64_t clock_skew = 60;
-    if (at > seconds + clock_skew)
+    if (auth_date > seconds + clock_skew)
         throw invalid("auth_date", "Telegram sign-in data has a timestamp in the future.");
-    if (at < seconds - std::chrono::seconds(widget_ttl).count())
+    if (auth_date < seconds - std::chrono::seconds(widget_ttl).count())
         throw invalid("auth_date", "Telegram sign-in data has expired.");
     out.telegram_id = parse_integer_field(sorted, "id");
     if (const auto name = sorted.find("username"); name != sorted.end())

@@ -6,7 +6,7 @@ namespace coursegate::web_gateway {
 
 const media_part* watchable_part(const access_trail& trail, int part)
 {
-    if (!trail.current_verdict.open && stage_of(trail) != stage::open)
+    if (!trail.verdict.open && stage_of(trail) != stage::open)
         return nullptr;
     const auto found = std::find_if(
         trail.media.begin(), trail.media.end(), [&](const media_part& video) { return video.part == part; });
@@ -27,7 +27,7 @@ std::string title_of_part(const texts::localizer& tr, const access_trail& trail,
     if (!part.title.empty())
         return part.title;
     return trail.media.size() > 1
-               ? tr.text(texts::say("Part {number}"), {{"number", std::to_string(part.part)}})
+               ? tr.text(texts::msg("Part {number}"), {{"number", std::to_string(part.part)}})
                : trail.lesson.name();
 }
 

@@ -15,22 +15,22 @@ int outro_seconds(int length)
 
 } // namespace
 
-int resume_position(const watched_part& whole, int length)
+int resume_position(const watched_part& history, int length)
 {
-    return courses::is_other_recording(whole.length, length) ? 0 : whole.position;
+    return courses::is_other_recording(history.length, length) ? 0 : history.position;
 }
 
-bool apply_heartbeat(watched_part& whole, playback_session& one, const player_heartbeat& beat)
+bool apply_heartbeat(watched_part& history, playback_session& session, const player_heartbeat& beat)
 {
-    const int played = std::min(beat.played, one.elapsed + heartbeat_seconds);
-    if (played <= one.counted)
+    const int played = std::min(beat.played, session.elapsed + heartbeat_seconds);
+    if (played <= session.counted)
         return false;
-    whole.played += played - one.counted;
-    one.counted = played;
+    history.played += played - session.counted;
+    session.counted = played;
     const bool is_at_end = beat.length > 0 && beat.position >= beat.length - outro_seconds(beat.length);
-    whole.position = is_at_end ? 0 : std::max(0, beat.position);
-    whole.length = beat.length;
-    whole.to_the_end = whole.to_the_end || is_at_end;
+    history.position = is_at_end ? 0 : std::max(0, beat.position);
+    history.length = beat.length;
+    history.to_the_end = history.to_the_end || is_at_end;
     return true;
 }
 

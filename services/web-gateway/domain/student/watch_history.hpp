@@ -31,9 +31,9 @@ struct watched_part
 };
 
 // Where a player whose recording has this length resumes, in seconds.
-int resume_position(const watched_part& whole, int length);
+int resume_position(const watched_part& history, int length);
 
 // Adds the report to the totals. False: the report holds nothing new.
-bool apply_heartbeat(watched_part& whole, playback_session& one, const player_heartbeat& beat);
+bool apply_heartbeat(watched_part& history, playback_session& session, const player_heartbeat& beat);
 
 } // namespace coursegate::web_gateway

@@ -25,7 +25,7 @@ bool has_confirmed_loss(const site::form& sent);
 int read_confirmed_loss(site::form& sent);
 
 // The page repeats all fields of `sent`, so none may be a secret.
-http::response confirm_access_loss(gateway& app, const http::request& request, const visitor& who,
+http::response confirm_access_loss(gateway& app, const http::request& request, const visitor& viewer,
     const course& course, const site::form& sent, const access_loss_question& question);
 
 } // namespace coursegate::web_gateway

@@ -15,11 +15,11 @@
 namespace coursegate::web_gateway {
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
-async::task<http::response> author_contact_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> author_contact_form(gateway& app, http::request& request, const visitor& viewer)
 {
     course_settings desired;
     desired.id = path_id(request, "course_id");
-    require_can_edit(who, desired.id);
+    require_can_edit(viewer, desired.id);
     auto f = submitted_form(request);
     const auto entered = f.text("contact");
     f.reject_unread_fields();
@@ -28,10 +28,10 @@ async::task<http::response> author_contact_form(gateway& app, http::request& req
         desired.contact = validate_contact(entered, "contact");
     }
     catch (const request_error&) {
-        who.refused_field = "contact";
+        viewer.refused_field = "contact";
         is_wrong = true;
     }
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         const auto c = require_course(tx, desired.id, "course");
         if (!is_wrong)
@@ -39,14 +39,14 @@ async::task<http::response> author_contact_form(gateway& app, http::request& req
     });
     if (!is_wrong)
         co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
-    auto data = co_await course_settings_json(app, who, desired.id);
+    auto data = co_await course_settings_json(app, viewer, desired.id);
     data["contact"] = entered;
     data["wrong"] =
-        page_translator(app.pages, who)
-            .text(say(
+        page_translator(app.pages, viewer)
+            .text(msg(
                 "Enter an email address, a Telegram username such as @anna_ivanova, or a URL starting with "
                 "https://."));
-    co_return render_admin_page(app, who, "/admin/courses", "course_settings", std::move(data), 422);
+    co_return render_admin_page(app, viewer, "/admin/courses", "course_settings", std::move(data), 422);
 }
 
 } // namespace coursegate::web_gateway

@@ -6,6 +6,6 @@
 namespace coursegate::web_gateway {
 
 // POST /admin/courses/{course_id}/contact
-async::task<http::response> author_contact_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> author_contact_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -11,7 +11,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::set<std::string> subscriptions_of(const media_catalog& media, const std::vector<media_part>& rows)
 {
@@ -23,11 +23,12 @@ std::set<std::string> subscriptions_of(const media_catalog& media, const std::ve
 }
 
 // Whether we propose a subscription for its videos. One code of a group would unlock them all, and the visitors' codes are public.
-bool is_suitable(const std::string& code, const subscription_view& listed, const course& owner)
+bool is_suitable(const std::string& code, const subscription_view& subscription, const course& owner)
 {
-    return listed.videos && (code == owner.default_subscription ||
-                                (code != owner.free_lessons_subscription_code &&
-                                    (listed.kind != "group" || listed.videos->size() == 1)));
+    return subscription.videos &&
+           (code == owner.default_subscription ||
+               (code != owner.free_lessons_subscription_code &&
+                   (subscription.kind != "group" || subscription.videos->size() == 1)));
 }
 
 project_videos available_project_videos(const project_view& project, const media_view& catalog_view)
@@ -75,7 +76,7 @@ std::string_view subscription_lookup::video_problem(const media_catalog& media, 
         return {};
     if (found->second.error)
         return problem_message(*found->second.error);
-    return lacks(media, video) ? say("Video not found in this Boomstream subscription.") : std::string_view();
+    return lacks(media, video) ? msg("Video not found in this Boomstream subscription.") : std::string_view();
 }
 
 bool subscription_lookup::lacks(const media_catalog& media, const media_part& video) const
@@ -109,26 +110,26 @@ async::task<subscription_lookup> fetch_all_subscriptions(gateway& app, const med
 async::task<std::map<std::string, std::optional<std::string>>> find_video_subscriptions(
     gateway& app, const media_view& catalog_view, const std::map<int, std::string>& codes)
 {
-    std::set<std::string> wanted;
+    std::set<std::string> requested_codes;
     for (const auto& [part, code] : codes)
         if (!code.empty())
-            wanted.insert(code);
+            requested_codes.insert(code);
     for (const auto& m : catalog_view.media.existing)
-        wanted.erase(m.boom_media);
+        requested_codes.erase(m.boom_media);
     std::map<std::string, std::optional<std::string>> out;
-    if (wanted.empty() || !catalog_view.api_key)
+    if (requested_codes.empty() || !catalog_view.api_key)
         co_return out;
     const auto note = [&](const project_view& project) {
         for (const auto& [subscription, view] : project.subscriptions)
             for (const auto& video : is_suitable(subscription, view, catalog_view.course)
                                          ? *view.videos
                                          : std::vector<boomstream_video>())
-                if (wanted.contains(video.code) &&
+                if (requested_codes.contains(video.code) &&
                     (subscription == catalog_view.media.default_subscription || !out.contains(video.code)))
                     out[video.code] = subscription == catalog_view.media.default_subscription
                                           ? std::nullopt
                                           : std::optional(subscription);
-        return out.size() == wanted.size();
+        return out.size() == requested_codes.size();
     };
     const std::function<bool(const project_view&)> enough = note;
     const auto project = co_await fetch_project_subscriptions(

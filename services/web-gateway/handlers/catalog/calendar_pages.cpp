@@ -55,7 +55,7 @@ calendar_view load_calendar_view(db::transaction& tx, std::int64_t course_id, co
     return out;
 }
 
-calendar_view preview_calendar_change(db::transaction& tx, const visitor& who, bool sees_everybody,
+calendar_view preview_calendar_change(db::transaction& tx, const visitor& viewer, bool sees_everybody,
     std::int64_t course_id, const calendar_change& change)
 {
     auto out = load_calendar_view(tx, course_id, "course_id");
@@ -68,8 +68,8 @@ calendar_view preview_calendar_change(db::transaction& tx, const visitor& who, b
     const auto rules = load_access_rules(tx, course_id);
     const auto redated = with_unlock_dates(out.media.structure, out.dates);
     out.gains = compute_rule_impact(tx, out.course, out.media, rules, rules, sees_everybody,
-        visible_names_limit(who, course_id), &redated);
-    out.links = {tx, who, out.gains.people, &affected_person::user_id};
+        visible_names_limit(viewer, course_id), &redated);
+    out.links = {tx, viewer, out.gains.people, &affected_person::user_id};
     return out;
 }
 
@@ -86,14 +86,14 @@ calendar_view save_calendar_change(
     return out;
 }
 
-std::string time_zone_of_author(const visitor& who)
+std::string time_zone_of_author(const visitor& viewer)
 {
-    return site::is_time_zone(who.time_zone) ? who.time_zone : "UTC";
+    return site::is_time_zone(viewer.time_zone) ? viewer.time_zone : "UTC";
 }
 
-calendar_change validate_calendar_input(const calendar_input& entered, const visitor& who)
+calendar_change validate_calendar_input(const calendar_input& entered, const visitor& viewer)
 {
-    calendar_change out{entered.scope, entered.scope_id, {}, {}, time_zone_of_author(who)};
+    calendar_change out{entered.scope, entered.scope_id, {}, {}, time_zone_of_author(viewer)};
     if (entered.not_before.empty())
         return out;
     // Of a time that occurs twice, the first is meant: that is when the clocks have reached it.
@@ -104,11 +104,11 @@ calendar_change validate_calendar_input(const calendar_input& entered, const vis
     return out;
 }
 
-nlohmann::json calendar_page_json(gateway& app, const visitor& who, const calendar_view& view,
+nlohmann::json calendar_page_json(gateway& app, const visitor& viewer, const calendar_view& view,
     const calendar_input& entered, bool links_dates)
 {
-    const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    const page_translator tr(app.pages, viewer);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
     data["place"] = entered.scope_key;
     data["not_before"] = entered.not_before;
@@ -116,51 +116,51 @@ nlohmann::json calendar_page_json(gateway& app, const visitor& who, const calend
     data["reason"] = entered.reason;
     data["has_dates"] = !view.dates.empty();
     for (const auto& date : view.dates) {
-        nlohmann::json one{{"dated", scope_label(tr, view.media, date.scope, date.scope_id)},
+        nlohmann::json item{{"dated", scope_label(tr, view.media, date.scope, date.scope_id)},
             {"date", tr.with_full_dates().format_event_time(date.not_before)},
             {"is_past", std::ranges::count(view.past_dates, date) > 0}};
         if (links_dates)
-            one["edit_path"] = path_of_course(view.course.id) + "/calendar?place=" + date.scope + ":" +
-                               std::to_string(date.scope_id);
-        data["dates"].push_back(std::move(one));
+            item["edit_path"] = path_of_course(view.course.id) + "/calendar?place=" + date.scope + ":" +
+                                std::to_string(date.scope_id);
+        data["dates"].push_back(std::move(item));
     }
     return data;
 }
 
-http::response render_calendar_form(gateway& app, const visitor& who, const calendar_view& view,
-    const calendar_input& entered, const std::string& wrong)
+http::response render_calendar_form(gateway& app, const visitor& viewer, const calendar_view& view,
+    const calendar_input& entered, const std::string& error)
 {
-    const page_translator tr(app.pages, who);
-    auto data = calendar_page_json(app, who, view, entered, true);
-    data["wrong"] = wrong;
+    const page_translator tr(app.pages, viewer);
+    auto data = calendar_page_json(app, viewer, view, entered, true);
+    data["wrong"] = error;
     data["where"] = scope_label(tr, view.media, entered.scope, entered.scope_id);
     data["is_course"] = entered.scope == "course";
     data["can_shift"] = entered.scope == "course" && first_module_date(view.dates, view.media.structure);
     data["can_repeat"] = entered.scope != "lesson";
-    data["zone"] = site::format_time_zone(tr, time_zone_of_author(who), tr.now());
+    data["zone"] = site::format_time_zone(tr, time_zone_of_author(viewer), tr.now());
     return render_admin_page(
-        app, who, courses_path, "course_calendar", std::move(data), wrong.empty() ? 200 : 422);
+        app, viewer, courses_path, "course_calendar", std::move(data), error.empty() ? 200 : 422);
 }
 
 http::response render_calendar_impact(
-    gateway& app, const visitor& who, const calendar_view& view, const calendar_input& entered)
+    gateway& app, const visitor& viewer, const calendar_view& view, const calendar_input& entered)
 {
-    auto data = calendar_page_json(app, who, view, entered, false);
+    auto data = calendar_page_json(app, viewer, view, entered, false);
     data["outlasts_access"] = std::ranges::any_of(
         view.dates, [&](const unlock_date_entry& date) { return view.course.has_ended(date.not_before); });
     data["has_past_dates"] = !view.past_dates.empty();
-    const page_translator tr(app.pages, who);
-    add_lock_offer(data, tr, who, view.course.id, view.gains);
+    const page_translator tr(app.pages, viewer);
+    add_lock_offer(data, tr, viewer, view.course.id, view.gains);
     add_impact_data(
-        data, tr, view.media, view.gains, view.links, visible_names_limit(who, view.course.id) > 0);
-    return render_admin_page(app, who, courses_path, "calendar_impact", std::move(data));
+        data, tr, view.media, view.gains, view.links, visible_names_limit(viewer, view.course.id) > 0);
+    return render_admin_page(app, viewer, courses_path, "calendar_impact", std::move(data));
 }
 
-std::string validate_calendar_zone(const std::optional<std::string>& given, const visitor& who)
+std::string validate_calendar_zone(const std::optional<std::string>& entered_zone, const visitor& viewer)
 {
-    if (given && !site::is_time_zone(*given))
+    if (entered_zone && !site::is_time_zone(*entered_zone))
         throw invalid("time_zone", "This must be the IANA name of a time zone, such as Europe/Berlin.");
-    return given.value_or(time_zone_of_author(who));
+    return entered_zone.value_or(time_zone_of_author(viewer));
 }
 
 nlohmann::json unlock_dates_json(const course_calendar& dates)
@@ -174,10 +174,10 @@ nlohmann::json unlock_dates_json(const course_calendar& dates)
 
 } // namespace
 
-async::task<http::response> course_calendar_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> course_calendar_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
     calendar_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
@@ -188,19 +188,19 @@ async::task<http::response> course_calendar_page(gateway& app, http::request& re
     else if (current.scope == "course")
         current.every_days = "7";
     if (date != nullptr)
-        current.not_before = site::to_time_input(date->not_before, time_zone_of_author(who)).local;
-    co_return render_calendar_form(app, who, view, current, "");
+        current.not_before = site::to_time_input(date->not_before, time_zone_of_author(viewer)).local;
+    co_return render_calendar_form(app, viewer, view, current, "");
 }
 
 // The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the dates
 // are stored and their event is in the outbox.
-async::task<http::response> course_calendar_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> course_calendar_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request);
     const bool saves = submitted.text("step") == "save";
-    const bool locks = read_lock_option(submitted, who, id);
+    const bool locks = read_lock_option(submitted, viewer, id);
     calendar_input entered{parse_rule_scope(submitted.text("place"), id)};
     entered.not_before = submitted.text("not_before");
     entered.every_days = submitted.text_or("every_days", "");
@@ -208,31 +208,31 @@ async::task<http::response> course_calendar_form(gateway& app, http::request& re
     submitted.reject_unread_fields();
     calendar_view view;
     auto work = [&]() -> async::task<void> {
-        const auto change = validate_calendar_input(entered, who);
-        auto by = who.as_actor(request);
-        if (const auto why = validate_line(entered.reason, "reason", 500); !why.empty())
-            by.why = why;
+        const auto change = validate_calendar_input(entered, viewer);
+        auto by = viewer.as_actor(request);
+        if (const auto error = validate_line(entered.reason, "reason", 500); !error.empty())
+            by.reason = error;
         if (saves)
             view = co_await app.db.transact([&](db::transaction& tx) {
                 if (locks) {
                     lock_course(tx, id);
-                    lock_lessons(tx, by, id, preview_calendar_change(tx, who, false, id, change).gains);
+                    lock_lessons(tx, by, id, preview_calendar_change(tx, viewer, false, id, change).gains);
                 }
                 return save_calendar_change(tx, by, id, change);
             });
         else
             view = co_await app.db.snapshot([&](db::transaction& tx) {
-                return preview_calendar_change(tx, who, rights_of(who).sees_all, id, change);
+                return preview_calendar_change(tx, viewer, rights_of(viewer).sees_all, id, change);
             });
     };
-    const auto wrong = co_await catch_form_error_text(app.pages, who, work());
+    const auto wrong = co_await catch_form_error_text(app.pages, viewer, work());
     if (wrong.empty() && saves)
         co_return http::response::redirect(path_of_rule_scope(id, view.media, entered, "dates"));
     if (wrong.empty())
-        co_return render_calendar_impact(app, who, view, entered);
+        co_return render_calendar_impact(app, viewer, view, entered);
     view =
         co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
-    co_return render_calendar_form(app, who, view, entered, wrong);
+    co_return render_calendar_form(app, viewer, view, entered, wrong);
 }
 
 async::task<http::response> put_unlock_dates_route(gateway& app, api_call& call)
@@ -244,8 +244,8 @@ async::task<http::response> put_unlock_dates_route(gateway& app, api_call& call)
     change.scope_id = validate_scope(id, change.scope, body.optional_integer("scope_id"));
     const auto date = body.nullable_text("unlock_not_before");
     change.every_days = body.optional_integer("every_days", 1, max_days_between_modules);
-    change.time_zone = validate_calendar_zone(body.optional_text("time_zone"), call.who);
-    call.by.why = body.optional_reason();
+    change.time_zone = validate_calendar_zone(body.optional_text("time_zone"), call.viewer);
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     if (!date)
         throw request_error(error_kind::invalid, slug::missing_field,
@@ -270,12 +270,12 @@ async::task<http::response> unlock_date_preview_route(gateway& app, api_call& ca
     if (const auto days = query.text("every_days"))
         change.every_days =
             static_cast<int>(validate_number(*days, "every_days", 1, max_days_between_modules));
-    change.time_zone = validate_calendar_zone(query.text("time_zone"), call.who);
+    change.time_zone = validate_calendar_zone(query.text("time_zone"), call.viewer);
     query.reject_unread_fields();
     require_can_edit(call.staff.rights, id, "course_id"); // the response names people
     change.scope_id = validate_scope(id, change.scope, scope_id);
     const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
-        return preview_calendar_change(tx, call.who, call.staff.rights.sees_all, id, change);
+        return preview_calendar_change(tx, call.viewer, call.staff.rights.sees_all, id, change);
     });
     auto out = impact_json(view.gains, view.links);
     out["dates"] = unlock_dates_json(view.dates);

@@ -56,7 +56,7 @@ credentials_input parse_credentials_form(const http::request& request)
     out.client_secret = submitted.text("client_secret");
     out.api_key = submitted.text("api_key");
     out.subscription = submitted.text("subscription");
-    out.save_anyway = submitted.text_or("sure", "") == "on";
+    out.save_anyway = submitted.text_or("save_anyway", "") == "on";
     if (!submitted.text_or("copy_from", "").empty())
         out.copy_from = submitted.id("copy_from");
     out.may_drop_paywall = submitted.text_or("copy_without_paywall", "") == "on";
@@ -145,24 +145,24 @@ void add_other_key_holders(nlohmann::json& data, const page_translator& tr, cons
         }
     for (const auto& [provider, list] : titles)
         data[provider == key_provider::stepik ? "stepik_holders" : "boomstream_holders"] = tr.text(
-            say("A new key also replaces this one in your other courses, if it works there: {courses}."),
+            msg("A new key also replaces this one in your other courses, if it works there: {courses}."),
             {{"courses", list}});
 }
 
-http::response render_connect_page(gateway& app, const visitor& who, const credentials_input& entered,
-    const stored_connection& existing, const std::vector<std::string>& wrong, bool may_override,
+http::response render_connect_page(gateway& app, const visitor& viewer, const credentials_input& entered,
+    const stored_connection& existing, const std::vector<std::string>& errors, bool may_override,
     int status = 200)
 {
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["course_id"] = entered.course_id;
     data["applications"] = courses::stepik_site() + "/oauth2/applications/";
     data["client_id"] = entered.client_id;
     data["subscription"] = entered.subscription;
-    data["shows_subscription"] = !wrong.empty() && !entered.subscription.empty();
+    data["shows_subscription"] = !errors.empty() && !entered.subscription.empty();
     data["consents_to_test"] = entered.consents_to_test;
-    data["wrong"] = wrong;
-    data["has_wrong"] = !wrong.empty();
+    data["wrong"] = errors;
+    data["has_wrong"] = !errors.empty();
     data["may_insist"] = may_override;
     data["is_new"] = !existing.course;
     data["has_paywalled_source"] = existing.has_paywalled_source;
@@ -178,13 +178,14 @@ http::response render_connect_page(gateway& app, const visitor& who, const crede
         data["by_environment"] = existing.course->source == "environment";
         add_other_key_holders(data, tr, existing);
         data["has_api_key"] = existing.course->has_boomstream_key;
-        if (const auto& at = existing.course->stepik_keys_updated_at)
-            data["stepik_keys_updated_at"] = tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}});
-        if (const auto& at = existing.course->boomstream_key_updated_at)
+        if (const auto& updated_at = existing.course->stepik_keys_updated_at)
+            data["stepik_keys_updated_at"] =
+                tr.text(msg("Added on {day}."), {{"day", tr.format_day(*updated_at)}});
+        if (const auto& updated_at = existing.course->boomstream_key_updated_at)
             data["boomstream_key_updated_at"] =
-                tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}});
+                tr.text(msg("Added on {day}."), {{"day", tr.format_day(*updated_at)}});
     }
-    return render_admin_page(app, who, "/admin/courses", "connect_course", std::move(data), status);
+    return render_admin_page(app, viewer, "/admin/courses", "connect_course", std::move(data), status);
 }
 
 stored_connection load_connection(db::transaction& tx, const base::keyring& keys, std::int64_t course_id)
@@ -197,10 +198,10 @@ stored_connection load_connection(db::transaction& tx, const base::keyring& keys
 
 // Whether an author names a course that is not the author's own yet. Throws `request_error` for other people who may
 // not change the course.
-bool is_claiming_course(const visitor& who, std::int64_t course_id)
+bool is_claiming_course(const visitor& viewer, std::int64_t course_id)
 {
-    const auto may = rights_of(who);
-    if (!may.own.empty() && !may.can_edit(course_id))
+    const auto may = rights_of(viewer);
+    if (!may.own_courses.empty() && !may.can_edit(course_id))
         return true;
     require_can_edit(may, course_id);
     return false;
@@ -208,16 +209,16 @@ bool is_claiming_course(const visitor& who, std::int64_t course_id)
 
 // A claim sees and uses nothing that is stored: the course may be another author's.
 async::task<stored_connection> load_visible_connection(
-    gateway& app, const visitor& who, std::int64_t course_id, bool claims)
+    gateway& app, const visitor& viewer, std::int64_t course_id, bool claims)
 {
     co_return co_await app.db.snapshot([&](db::transaction& tx) {
         auto out = claims ? stored_connection{} : load_connection(tx, app.keys, course_id);
         if (out.course)
-            out.key_holders = list_key_holders(tx, who.user_id, course_id);
+            out.key_holders = list_key_holders(tx, viewer.user_id, course_id);
         std::vector<std::int64_t> source_ids;
         if (!out.course)
             for (auto& course : list_courses(tx))
-                if (rights_of(who).can_edit(course.id)) {
+                if (rights_of(viewer).can_edit(course.id)) {
                     source_ids.push_back(course.id);
                     out.copy_sources.push_back(std::move(course));
                 }
@@ -230,22 +231,22 @@ async::task<stored_connection> load_visible_connection(
 // Makes the visitor the author of the course that this transaction has just stored. Throws `request_error`, which
 // rolls the course back, if it was here before or has an author: ownership on Stepik never displaces an existing
 // author.
-void claim_course(
-    db::transaction& tx, gateway& app, const visitor& who, const actor& by, const put_course_result& stored)
+void claim_course(db::transaction& tx, gateway& app, const visitor& viewer, const actor& by,
+    const put_course_result& stored)
 {
     if (!stored.created || find_team_seller(tx, stored.course.id, std::nullopt)) {
         constexpr auto taken =
-            say("Another author has already connected this course. Ask them to invite you to the team, or "
+            msg("Another author has already connected this course. Ask them to invite you to the team, or "
                 "ask an admin to add you as a co-author.");
         request_error error(error_kind::conflict, slug::duplicate, std::string(taken), "course");
         error.set_user_message({std::string(taken), {}});
         throw error;
     }
-    if (who.authors_of.size() >= max_own_courses)
+    if (viewer.authors_of.size() >= max_own_courses)
         throw limit_reached("course",
-            {std::string(say("You have reached the limit of {max} courses. Contact an admin to add more.")),
+            {std::string(msg("You have reached the limit of {max} courses. Contact an admin to add more.")),
                 {{"max", std::to_string(max_own_courses)}}});
-    assign_role(tx, app.keys, by, who.user_id, {std::string(role::author), stored.course.id});
+    assign_role(tx, app.keys, by, viewer.user_id, {std::string(role::author), stored.course.id});
 }
 
 // Keys are tested once, whichever course has them. Call it after they are saved.
@@ -262,19 +263,19 @@ bool needs_connection_test(
 }
 
 // Chooses the message of the course's page.
-std::string outcome_of(const credential_check& tried)
+std::string outcome_of(const credential_check& check)
 {
-    if (!may_be_saved(tried.problems, false))
+    if (!may_be_saved(check.problems, false))
         return "settings"; // saved because the author insists: don't claim that the keys work
-    const bool is_noted = std::ranges::count(tried.problems, credential_problem::learners_not_visible) > 0;
-    return is_noted ? "connected_noted" : "connected";
+    const bool has_warning = std::ranges::count(check.problems, credential_problem::learners_not_visible) > 0;
+    return has_warning ? "connected_noted" : "connected";
 }
 
 std::string_view field_error_message(const std::string& field)
 {
     return field == "subscription"
-               ? say("A subscription code can have up to 64 letters, digits, hyphens and underscores.")
-               : say("A key can contain only letters, digits and symbols, without spaces.");
+               ? msg("A subscription code can have up to 64 letters, digits, hyphens and underscores.")
+               : msg("A key can contain only letters, digits and symbols, without spaces.");
 }
 
 } // namespace
@@ -295,7 +296,7 @@ async::task<credential_check> verify_course_settings(gateway& app, const course_
     co_return co_await verify_credentials(app.checks, std::move(*keys));
 }
 
-async::task<http::response> connect_course_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> connect_course_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     credentials_input entered;
@@ -305,24 +306,24 @@ async::task<http::response> connect_course_page(gateway& app, http::request& req
         co_return http::response::redirect("/admin/courses?connect=1");
     entered.course_id = *course_id;
     const auto existing = co_await load_visible_connection(
-        app, who, entered.course_id, is_claiming_course(who, entered.course_id));
+        app, viewer, entered.course_id, is_claiming_course(viewer, entered.course_id));
     if (existing.course) {
         entered.client_id = existing.course->stepik_client_id;
         entered.subscription = existing.course->default_subscription.value_or("");
     }
     const std::vector<std::string> nothing;
-    co_return render_connect_page(app, who, entered, existing, nothing, false);
+    co_return render_connect_page(app, viewer, entered, existing, nothing, false);
 }
 
 // The check only reads. A crash before COMMIT saves nothing. After COMMIT the course is stored, its event is
 // in the outbox, and sending the form again changes nothing.
-async::task<http::response> connect_course_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> connect_course_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto entered = parse_credentials_form(request);
-    const bool claims = is_claiming_course(who, entered.course_id);
-    const auto existing = co_await load_visible_connection(app, who, entered.course_id, claims);
-    const page_translator tr(app.pages, who);
-    std::vector<std::string> wrong;
+    const bool claims = is_claiming_course(viewer, entered.course_id);
+    const auto existing = co_await load_visible_connection(app, viewer, entered.course_id, claims);
+    const page_translator tr(app.pages, viewer);
+    std::vector<std::string> errors;
     course_settings desired;
     std::string source;
     try {
@@ -330,67 +331,68 @@ async::task<http::response> connect_course_form(gateway& app, http::request& req
         source = credentials_source(desired, app.environment_course);
     }
     catch (const request_error& error) {
-        who.refused_field = error.field();
-        wrong.push_back(
+        viewer.refused_field = error.field();
+        errors.push_back(
             tr.text(error.slug() == slug::set_by_environment
-                        ? say("The API keys of this course can only be changed in the server configuration.")
+                        ? msg("The API keys of this course can only be changed in the server configuration.")
                         : field_error_message(error.field())));
     }
-    if (!wrong.empty())
-        co_return render_connect_page(app, who, entered, existing, wrong, false, 422);
+    if (!errors.empty())
+        co_return render_connect_page(app, viewer, entered, existing, errors, false, 422);
     const bool copies = entered.copy_from && !existing.course; // a form that is sent again copies nothing
     if (copies) {
-        require_can_edit(rights_of(who), *entered.copy_from, "copy_from");
+        require_can_edit(rights_of(viewer), *entered.copy_from, "copy_from");
         desired = co_await app.db.snapshot([&](db::transaction& tx) {
-            return with_copied_settings(tx, app.keys, who.as_actor(request), *entered.copy_from, desired);
+            return with_copied_settings(tx, app.keys, viewer.as_actor(request), *entered.copy_from, desired);
         });
     }
     auto keys = credentials_to_verify(desired, existing);
     if (!keys) {
-        wrong.push_back(tr.text(say("Enter the client ID and client secret of your Stepik application.")));
-        co_return render_connect_page(app, who, entered, existing, wrong, false, 422);
+        errors.push_back(tr.text(msg("Enter the client ID and client secret of your Stepik application.")));
+        co_return render_connect_page(app, viewer, entered, existing, errors, false, 422);
     }
     skip_unchanged_providers(*keys, desired, existing);
-    const auto tried = co_await verify_credentials(app.checks, *keys);
-    const bool lacks_proof = claims && !tried.is_managed; // "save anyway" does not skip the ownership check
-    if (lacks_proof || !may_be_saved(tried.problems, entered.save_anyway)) {
-        for (const auto f : tried.problems)
-            wrong.push_back(tr.text(problem_message(f)));
-        if (lacks_proof && may_be_saved(tried.problems, false))
-            wrong.push_back(tr.text(say(
+    const auto check = co_await verify_credentials(app.checks, *keys);
+    const bool lacks_proof = claims && !check.is_managed; // "save anyway" does not skip the ownership check
+    if (lacks_proof || !may_be_saved(check.problems, entered.save_anyway)) {
+        for (const auto f : check.problems)
+            errors.push_back(tr.text(problem_message(f)));
+        if (lacks_proof && may_be_saved(check.problems, false))
+            errors.push_back(tr.text(msg(
                 "Stepik could not confirm that you own this course. Create the application as the owner or "
                 "an administrator of the course on Stepik.")));
         co_return render_connect_page(
-            app, who, entered, existing, wrong, !lacks_proof && may_be_saved(tried.problems, true), 422);
+            app, viewer, entered, existing, errors, !lacks_proof && may_be_saved(check.problems, true), 422);
     }
     if (existing.course && !entered.save_anyway)
-        wrong = co_await videos_missing_from(app, tr, *keys);
-    if (!wrong.empty())
-        co_return render_connect_page(app, who, entered, existing, wrong, true, 422);
+        errors = co_await videos_missing_from(app, tr, *keys);
+    if (!errors.empty())
+        co_return render_connect_page(app, viewer, entered, existing, errors, true, 422);
     if (!existing.course || existing.course->title.empty())
-        if (!tried.title.empty() && tried.title.size() <= 200)
-            desired.title = tried.title;
-    const auto by = who.as_actor(request);
-    auto updates = co_await verify_key_updates(app, who, desired, false);
-    wrong.push_back(co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
-        save_key_updates(tx, app, who, by, desired.id, updates);
-        const auto done = put_course(tx, app.keys, by, desired, source);
-        if (claims)
-            claim_course(tx, app, who, by, done);
-        if (copies)
-            start_course_copy(tx, by, *entered.copy_from, done.course, done.created, entered.may_drop_paywall,
-                entered.first_unlock_date);
-        const auto& code = done.course.default_subscription;
-        if (code && !tried.subscription_kind.empty())
-            put_subscription(tx, by, done.course, *code, tried.subscription_kind);
-        if (entered.consents_to_test && needs_connection_test(tx, desired, existing))
-            request_probe(tx, by, desired.id, "");
-    })));
-    if (!wrong.front().empty())
-        co_return render_connect_page(app, who, entered, existing, wrong, false, 422);
+        if (!check.title.empty() && check.title.size() <= 200)
+            desired.title = check.title;
+    const auto by = viewer.as_actor(request);
+    auto updates = co_await verify_key_updates(app, viewer, desired, false);
+    errors.push_back(
+        co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
+            save_key_updates(tx, app, viewer, by, desired.id, updates);
+            const auto saved = put_course(tx, app.keys, by, desired, source);
+            if (claims)
+                claim_course(tx, app, viewer, by, saved);
+            if (copies)
+                start_course_copy(tx, by, *entered.copy_from, saved.course, saved.created,
+                    entered.may_drop_paywall, entered.first_unlock_date);
+            const auto& code = saved.course.default_subscription;
+            if (code && !check.subscription_kind.empty())
+                put_subscription(tx, by, saved.course, *code, check.subscription_kind);
+            if (entered.consents_to_test && needs_connection_test(tx, desired, existing))
+                request_probe(tx, by, desired.id, "");
+        })));
+    if (!errors.front().empty())
+        co_return render_connect_page(app, viewer, entered, existing, errors, false, 422);
     if (!updates.empty())
-        co_return render_key_updates(app, who, *existing.course, updates);
-    co_return http::response::redirect(path_of_course(entered.course_id) + "?done=" + outcome_of(tried));
+        co_return render_key_updates(app, viewer, *existing.course, updates);
+    co_return http::response::redirect(path_of_course(entered.course_id) + "?done=" + outcome_of(check));
 }
 
 } // namespace coursegate::web_gateway

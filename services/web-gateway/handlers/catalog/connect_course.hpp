@@ -10,10 +10,10 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/courses/connect?course=: a new course, or new keys for an existing one
-async::task<http::response> connect_course_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> connect_course_page(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/courses/connect: checks the keys at once, and saves them if nothing is wrong. An author of any
 // course becomes the author of a course that nobody has here, if Stepik says that the keys manage it.
-async::task<http::response> connect_course_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> connect_course_form(gateway& app, http::request& request, const visitor& viewer);
 
 // Checks the keys that the course would have with these settings, at the providers that the settings name, or at both
 // if they name none. Throws `request_error` (missing_field) if there are too few keys to check.

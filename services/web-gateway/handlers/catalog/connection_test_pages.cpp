@@ -20,9 +20,9 @@ nlohmann::json group_results_by_verdict(const page_translator& tr, const probe::
 {
     using probe::verdict;
     auto out = nlohmann::json::object();
-    for (const auto& [group_verdict, heading] : {std::pair{verdict::fails, say("Failed checks")},
-             {verdict::interrupted, say("Not tested, because the test was interrupted")},
-             {verdict::holds, say("Passed checks")}, {verdict::not_tested, say("Not tested")}})
+    for (const auto& [group_verdict, heading] : {std::pair{verdict::fails, msg("Failed checks")},
+             {verdict::interrupted, msg("Not tested, because the test was interrupted")},
+             {verdict::holds, msg("Passed checks")}, {verdict::not_tested, msg("Not tested")}})
     {
         auto lines = nlohmann::json::array();
         for (const auto& assumption : probe::assumptions())
@@ -41,17 +41,18 @@ std::string_view describe_playback(player_status status)
 {
     switch (status) {
     case player_status::unconfirmed:
-        return say("Playback is not confirmed yet.");
+        return msg("Playback is not confirmed yet.");
     case player_status::reporting:
-        return say("Playback is confirmed.");
+        return msg("Playback is confirmed.");
     case player_status::silent:
-        return say("The player sends no reports, so playback is not monitored.");
+        return msg("The player sends no reports, so playback is not monitored.");
     }
     return {};
 }
 
-// `wrong`: why the form was rejected; may be empty.
-async::task<http::response> render_probe(gateway& app, const visitor& who, std::int64_t id, std::string wrong)
+// `error`: why the form was rejected; may be empty.
+async::task<http::response> render_probe(
+    gateway& app, const visitor& viewer, std::int64_t id, std::string error)
 {
     probe_status status;
     course_summary summary;
@@ -62,21 +63,21 @@ async::task<http::response> render_probe(gateway& app, const visitor& who, std::
         player = load_player_status(tx, id);
         return require_course(tx, id, "course");
     });
-    const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, course, summary, "settings", who);
-    data["wrong"] = wrong;
+    const page_translator tr(app.pages, viewer);
+    auto data = course_header_json(app, course, summary, "settings", viewer);
+    data["wrong"] = error;
     data["sentence"] = probe_status_text(tr, status);
-    data["may_start"] = !status.is_running && rights_of(who, right::owner).can_edit(id);
+    data["may_start"] = !status.is_running && rights_of(viewer, right::owner).can_edit(id);
     if (status.finished_at && !status.is_running) {
         data["is_bad"] = !status.summary.is_good();
         data["playback"] = tr.text(describe_playback(player));
         data["is_confirmed"] = player != player_status::unconfirmed;
-        data["may_preview"] = rights_of(who, right::course).can_edit(id);
+        data["may_preview"] = rights_of(viewer, right::course).can_edit(id);
         data["has_report"] = status.has_report;
         data["checks"] = group_results_by_verdict(tr, status.summary);
     }
     auto out = render_admin_page(
-        app, who, "/admin/courses", "connection_test", std::move(data), wrong.empty() ? 200 : 422);
+        app, viewer, "/admin/courses", "connection_test", std::move(data), error.empty() ? 200 : 422);
     if (status.is_running)
         out.headers.set("Refresh", "2"); // shows the result without a script
     co_return out;
@@ -87,26 +88,26 @@ async::task<http::response> render_probe(gateway& app, const visitor& who, std::
 std::string probe_status_text(const page_translator& tr, const probe_status& status)
 {
     if (status.is_running)
-        return tr.text(say("The connection test is running. It takes about a minute."));
+        return tr.text(msg("The connection test is running. It takes about a minute."));
     if (!status.finished_at)
-        return tr.text(say("The connection to Stepik and Boomstream has not been tested yet"));
+        return tr.text(msg("The connection to Stepik and Boomstream has not been tested yet"));
     const auto& summary = status.summary;
     if (status.awaits_videos && summary.is_good() && !summary.is_passed())
-        return tr.text(say("The keys work. We will test playback once two videos of the course are ready."));
-    auto text = say("Connection test on {day}: passed");
+        return tr.text(msg("The keys work. We will test playback once two videos of the course are ready."));
+    auto text = msg("Connection test on {day}: passed");
     if (!summary.blockers().empty())
-        text = say("Connection test on {day}: failed");
+        text = msg("Connection test on {day}: failed");
     else if (!summary.is_passed())
-        text = say("Connection test on {day}: incomplete");
+        text = msg("Connection test on {day}: incomplete");
     else if (summary.count(probe::verdict::fails) > 0)
-        text = say("Connection test on {day}: passed with warnings");
+        text = msg("Connection test on {day}: passed with warnings");
     return tr.text(text, {{"day", tr.format_day(*status.finished_at)}});
 }
 
-async::task<http::response> probe_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> probe_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     if (request.query.get("format") == "json") {
         auto body = [&](db::transaction& tx) {
             const auto stored = probe_report_of(tx, id);
@@ -121,24 +122,24 @@ async::task<http::response> probe_page(gateway& app, http::request& request, con
             co_return out;
         }
     }
-    co_return co_await render_probe(app, who, id, "");
+    co_return co_await render_probe(app, viewer, id, "");
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form twice starts one run.
-async::task<http::response> probe_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> probe_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto f = submitted_form(request);
     const auto learner = f.text_or("learner", "");
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    auto wrong = co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+    const auto by = viewer.as_actor(request);
+    auto wrong = co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
         request_probe(tx, by, id, learner.empty() ? "" : validate_email(learner, "learner"));
     }));
     if (!wrong.empty())
-        co_return co_await render_probe(app, who, id, std::move(wrong));
+        co_return co_await render_probe(app, viewer, id, std::move(wrong));
     co_return http::response::redirect(path_of_course(id) + "/probe");
 }
 

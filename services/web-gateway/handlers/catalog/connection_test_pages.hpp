@@ -12,8 +12,8 @@ namespace coursegate::web_gateway {
 std::string probe_status_text(const page_translator& tr, const probe_status& status);
 
 // GET /admin/courses/{course_id}/probe; with ?format=json, the report as a file.
-async::task<http::response> probe_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> probe_page(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/courses/{course_id}/probe: the author's consent to the test subscriptions.
-async::task<http::response> probe_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> probe_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -15,17 +15,17 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> archive_course_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> archive_course_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request);
     const auto action = site::validate_one_of(submitted.text("action"), "action", {"archive", "restore"});
     const bool is_archived = action == "archive";
     const auto confirmed =
         validate_number(submitted.text_or("subscriptions_ending", "0"), "subscriptions_ending", 0, INT32_MAX);
     submitted.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const bool is_done = co_await app.db.transact([&](db::transaction& tx) {
         if (is_archived && count_ending_subscriptions(tx, id) > confirmed)
             return false;
@@ -33,24 +33,24 @@ async::task<http::response> archive_course_form(gateway& app, http::request& req
         return true;
     });
     if (!is_done) {
-        std::string wrong(app.pages.text(who.language,
-            texts::say("Archiving ends paid subscriptions. Check their number, and confirm it.")));
-        co_return co_await render_course_settings(app, who, id, std::move(wrong));
+        std::string wrong(app.pages.text(viewer.language,
+            texts::msg("Archiving ends paid subscriptions. Check their number, and confirm it.")));
+        co_return co_await render_course_settings(app, viewer, id, std::move(wrong));
     }
     co_return http::response::redirect(course_settings_path(id) + (is_archived ? "" : "?done=restored"));
 }
 
-async::task<http::response> resume_course_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> resume_course_form(gateway& app, http::request& request, const visitor& viewer)
 {
     course_settings desired;
     desired.id = path_id(request, "course_id");
     desired.state = course_state::connected;
-    require_can_edit(who, desired.id);
+    require_can_edit(viewer, desired.id);
     auto f = submitted_form(request);
     site::validate_one_of(f.text("action"), "action", {"resume"});
     f.reject_unread_fields();
     const auto source = credentials_source(desired, app.environment_course);
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, desired.id, "course_id");
         put_course(tx, app.keys, by, desired, source);
@@ -62,7 +62,7 @@ async::task<http::response> archive_course_route(gateway& app, api_call& call)
 {
     const auto id = path_id(call.request, "course_id");
     body_reader body(call.request);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     const bool is_archived = call.request.method == "PUT";
     const int confirmed =
         is_archived ? body.optional_integer("subscriptions_ending", 0, INT32_MAX).value_or(0) : 0;

@@ -7,9 +7,9 @@
 namespace coursegate::web_gateway {
 
 // POST /admin/courses/{course_id}/archive
-async::task<http::response> archive_course_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> archive_course_form(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/courses/{course_id}/resume: ends a pause. An archived course is refused.
-async::task<http::response> resume_course_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> resume_course_form(gateway& app, http::request& request, const visitor& viewer);
 // PUT, DELETE /v1/courses/{course_id}/archive
 async::task<http::response> archive_course_route(gateway& app, api_call& call);
 

@@ -30,16 +30,17 @@ nlohmann::json course_list_item(const page_translator& tr, const course& course,
     out["path"] = path_of_course(course.id);
     out["course_title"] = course.name();
     const bool is_paused = course.state == course_state::paused;
-    const bool is_well = !has_fault && (is_paused || (reading && reading->ok && (!provider || provider->ok)));
+    const bool is_healthy =
+        !has_fault && (is_paused || (reading && reading->ok && (!provider || provider->ok)));
     const bool is_starting = !is_paused && reading && !reading->ok && reading->problems.empty();
-    out["look"] = is_starting ? "locked" : !is_well ? "failed" : is_paused ? "locked" : "open";
-    out["state"] = tr.text(is_starting ? say("syncing")
-                           : !is_well  ? say("needs attention")
-                           : is_paused ? say("paused")
-                                       : say("operational"));
+    out["look"] = is_starting ? "locked" : !is_healthy ? "failed" : is_paused ? "locked" : "open";
+    out["state"] = tr.text(is_starting   ? msg("syncing")
+                           : !is_healthy ? msg("needs attention")
+                           : is_paused   ? msg("paused")
+                                         : msg("operational"));
     out["is_archived"] = course.archived_at.has_value();
-    if (course.archived_at && is_well)
-        out["state"] = tr.text(say("archived"));
+    if (course.archived_at && is_healthy)
+        out["state"] = tr.text(msg("archived"));
     return out;
 }
 
@@ -84,12 +85,12 @@ std::string unenrolled_page_path(std::int64_t course_id)
 
 std::string unenrolled_summary(const page_translator& tr, int people)
 {
-    return tr.plural(say("{n} student left the course on Stepik and still has access to its videos."),
-        say("{n} students left the course on Stepik and still have access to its videos."), people);
+    return tr.plural(msg("{n} student left the course on Stepik and still has access to its videos."),
+        msg("{n} students left the course on Stepik and still have access to its videos."), people);
 }
 
 nlohmann::json course_header_json(
-    const gateway& app, const course& course, std::string_view here, const visitor& who)
+    const gateway& app, const course& course, std::string_view current_path, const visitor& viewer)
 {
     nlohmann::json out;
     out["course_id"] = course.id;
@@ -99,49 +100,49 @@ nlohmann::json course_header_json(
     out["is_paused"] = course.state == course_state::paused && !course.archived_at;
     out["is_archived"] = course.archived_at.has_value();
     // On a page for the whole team, what can be changed is the course itself.
-    const auto needed = who.route_needs == right::member ? right::course : who.route_needs;
-    out["may_change"] = rights_of(who, needed).can_edit(course.id);
-    out["sees_course"] = rights_of(who, right::course).can_view(course.id);
-    out["more_tabs"] = course_tabs(app, who, course.id);
-    out["is_owner"] = rights_of(who, right::owner).can_edit(course.id);
-    out["here_" + std::string(here)] = true;
+    const auto needed = viewer.route_needs == right::member ? right::course : viewer.route_needs;
+    out["may_change"] = rights_of(viewer, needed).can_edit(course.id);
+    out["sees_course"] = rights_of(viewer, right::course).can_view(course.id);
+    out["more_tabs"] = course_tabs(app, viewer, course.id);
+    out["is_owner"] = rights_of(viewer, right::owner).can_edit(course.id);
+    out["here_" + std::string(current_path)] = true;
     return out;
 }
 
 nlohmann::json course_summary_json(const page_translator& tr, const course_summary& summary)
 {
-    const auto synced = summary.synced_at ? tr.text(say("progress synced {read_at}"),
+    const auto synced = summary.synced_at ? tr.text(msg("progress synced {read_at}"),
                                                 {{"read_at", tr.time_ago(*summary.synced_at)}})
-                                          : tr.text(say("not synced yet"));
+                                          : tr.text(msg("not synced yet"));
     return {{"cover", summary.cover}, {"lesson_count", tr.number(summary.lessons)},
-        {"facts", tr.plural(say("{n} student"), say("{n} students"), summary.students) + " · " + synced}};
+        {"facts", tr.plural(msg("{n} student"), msg("{n} students"), summary.students) + " · " + synced}};
 }
 
 nlohmann::json course_header_json(const gateway& app, const course& course, const course_summary& summary,
-    std::string_view here, const visitor& who)
+    std::string_view current_path, const visitor& viewer)
 {
-    auto out = course_header_json(app, course, here, who);
-    out["course_summary"] = course_summary_json(page_translator(app.pages, who), summary);
+    auto out = course_header_json(app, course, current_path, viewer);
+    out["course_summary"] = course_summary_json(page_translator(app.pages, viewer), summary);
     return out;
 }
 
 nlohmann::json lesson_header_json(const gateway& app, const course& course, const course_summary& summary,
-    const lesson& lesson, const visitor& who)
+    const lesson& lesson, const visitor& viewer)
 {
-    auto out = course_header_json(app, course, summary, "lessons", who);
+    auto out = course_header_json(app, course, summary, "lessons", viewer);
     out.update({{"lesson_id", lesson.id}, {"lesson_title", lesson.name()},
         {"row_path", path_of_lesson_row(course.id, lesson.id)},
         {"lesson_path", path_of_course(course.id) + "/lessons/" + std::to_string(lesson.id)}});
     return out;
 }
 
-async::task<http::response> admin_courses_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> admin_courses_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const bool is_connecting = query.text("connect").has_value();
     query.reject_unread_fields();
-    const auto may = rights_of(who);
-    const auto as_owner = rights_of(who, right::owner);
+    const auto rights = rights_of(viewer);
+    const auto as_owner = rights_of(viewer, right::owner);
     std::vector<course> courses;
     std::map<std::int64_t, course_summary> summaries;
     std::set<std::int64_t> faulty;
@@ -151,7 +152,7 @@ async::task<http::response> admin_courses_page(gateway& app, http::request& requ
         courses = list_courses(tx);
         faulty = faulty_paused_courses(tx, courses);
         for (const auto& course : courses)
-            if (may.can_view(course.id)) {
+            if (rights.can_view(course.id)) {
                 summaries[course.id] = load_course_summary(tx, course.id);
                 if (course.state == course_state::connected && !course.has_ended(base::now()) &&
                     (!list_lesson_problems(tx, course.id).empty() ||
@@ -161,14 +162,14 @@ async::task<http::response> admin_courses_page(gateway& app, http::request& requ
         reading = health_of_courses(tx);
         provider = provider_health_of_courses(tx);
     });
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["courses"] = nlohmann::json::array();
-    std::set<std::int64_t> waiting = as_owner.own; // the author's courses that are not connected yet
+    std::set<std::int64_t> waiting = as_owner.own_courses; // the author's courses that are not connected yet
     std::ranges::stable_partition(courses, [](const course& course) { return !course.archived_at; });
     for (const auto& course : courses) {
         waiting.erase(course.id);
-        if (!may.can_view(course.id))
+        if (!rights.can_view(course.id))
             continue;
         const auto sync_health = reading.find(course.id);
         const auto provider_state = provider.find(course.id);
@@ -180,13 +181,13 @@ async::task<http::response> admin_courses_page(gateway& app, http::request& requ
     data["none"] = data["courses"].empty();
     data["waiting"] = nlohmann::json::array();
     for (const auto id : waiting) {
-        nlohmann::json one;
-        one["course_id"] = id;
-        data["waiting"].push_back(std::move(one));
+        nlohmann::json item;
+        item["course_id"] = id;
+        data["waiting"].push_back(std::move(item));
     }
     data["connects_any"] = as_owner.can_edit_any();
     data["is_connecting"] = is_connecting || (data["courses"].empty() && waiting.empty());
-    co_return render_admin_page(app, who, courses_path, "admin_courses", std::move(data));
+    co_return render_admin_page(app, viewer, courses_path, "admin_courses", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

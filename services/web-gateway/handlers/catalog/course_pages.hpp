@@ -14,7 +14,7 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/courses
-async::task<http::response> admin_courses_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> admin_courses_page(gateway& app, http::request& request, const visitor& viewer);
 
 std::string path_of_course(std::int64_t course_id);
 // The summary of unenrolled students who still have access, and the page that lists them
@@ -27,13 +27,13 @@ std::vector<std::string> connection_problems(const page_translator& tr,
 
 // What the head of every page about a course shows (course_header.part.html).
 nlohmann::json course_header_json(
-    const gateway& app, const course& course, std::string_view here, const visitor& who);
+    const gateway& app, const course& course, std::string_view current_path, const visitor& viewer);
 // The same with the cover and the figures.
 nlohmann::json course_header_json(const gateway& app, const course& course, const course_summary& summary,
-    std::string_view here, const visitor& who);
+    std::string_view current_path, const visitor& viewer);
 nlohmann::json course_summary_json(const page_translator& tr, const course_summary& summary);
 // The head of a form about one lesson (course_lesson_header.part.html).
 nlohmann::json lesson_header_json(const gateway& app, const course& course, const course_summary& summary,
-    const lesson& lesson, const visitor& who);
+    const lesson& lesson, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

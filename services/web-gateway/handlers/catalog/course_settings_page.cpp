@@ -51,12 +51,12 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
             const std::chrono::duration<double> left(calls / std::max(1.0, state.provider->rate_per_second));
             out["ends_in"] = format_duration(std::chrono::ceil<std::chrono::seconds>(left), site, tr.seen_by);
             out["ends"] =
-                tr.text(say("until the new expiry date is fully synced to Boomstream; {left} remaining"),
+                tr.text(msg("until the new expiry date is fully synced to Boomstream; {left} remaining"),
                     {{"left", tr.number(count)}});
         }
         if (state.provider->circuit != "closed")
             out["circuit"] = tr.text(
-                say("Requests are paused after repeated failures. A test request is sent periodically."));
+                msg("Requests are paused after repeated failures. A test request is sent periodically."));
     }
     return out;
 }
@@ -64,21 +64,21 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
 nlohmann::json keys_card_json(const page_translator& tr, const course& course, const probe_status& last_probe)
 {
     const auto added = [&](const std::optional<base::time_point>& at) {
-        return at ? tr.text(say("Added on {day}."), {{"day", tr.format_day(*at)}}) : std::string();
+        return at ? tr.text(msg("Added on {day}."), {{"day", tr.format_day(*at)}}) : std::string();
     };
     return {{"stepik_added", added(course.stepik_keys_updated_at)},
         {"boomstream_added", added(course.boomstream_key_updated_at)},
         {"has_boomstream_key", course.has_boomstream_key},
         {"probe", last_probe.finished_at || last_probe.is_running ? probe_status_text(tr, last_probe)
-                                                                  : tr.text(say("Test the connection"))},
+                                                                  : tr.text(msg("Test the connection"))},
         {"is_probe_bad", !last_probe.summary.is_good()}};
 }
 
 // The day in the form that the page shows and sends back.
-std::string last_access_day(const course& course, const visitor& who)
+std::string last_access_day(const course& course, const visitor& viewer)
 {
     return course.access_until
-               ? site::format_iso_date(texts::within_last_day(*course.access_until), site::reader_of(who))
+               ? site::format_iso_date(texts::within_last_day(*course.access_until), site::reader_of(viewer))
                : std::string();
 }
 
@@ -89,12 +89,12 @@ std::string describe_earlier_end(const page_translator& tr, const put_course_res
     std::vector<std::string> sentences;
     if (preview.students_losing_access > 0) {
         sentences.push_back(tr.plural(
-            say("{n} person has unlocked videos in this course. Their access will expire earlier, on {day}."),
-            say("{n} people have unlocked videos in this course. Their access will expire earlier, on "
+            msg("{n} person has unlocked videos in this course. Their access will expire earlier, on {day}."),
+            msg("{n} people have unlocked videos in this course. Their access will expire earlier, on "
                 "{day}."),
             preview.students_losing_access, {{"day", tr.format_day(end)}}));
         if (end <= tr.now())
-            sentences.push_back(tr.text(say("That date has passed, so the videos are locked at once.")));
+            sentences.push_back(tr.text(msg("That date has passed, so the videos are locked at once.")));
     }
     std::vector<std::string> names;
     for (const auto& student : preview.students_outlasting)
@@ -105,18 +105,18 @@ std::string describe_earlier_end(const page_translator& tr, const put_course_res
         names.emplace_back("…");
     if (!names.empty())
         sentences.push_back(tr.plural(
-            say("{n} student has their own end date and keeps access longer: {students}."),
-            say("{n} students have their own end dates and keep access longer: {students}."),
+            msg("{n} student has their own end date and keeps access longer: {students}."),
+            msg("{n} students have their own end dates and keep access longer: {students}."),
             std::ssize(preview.students_outlasting), {{"students", fmt::to_string(fmt::join(names, ", "))}}));
     return fmt::to_string(fmt::join(sentences, " "));
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
-async::task<http::response> change_settings(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> change_settings(gateway& app, http::request& request, const visitor& viewer)
 {
     course_settings desired;
     desired.id = path_id(request, "course_id");
-    require_can_edit(who, desired.id);
+    require_can_edit(viewer, desired.id);
     auto submitted = submitted_form(request);
     desired.title = validate_line(submitted.text("title"), "title", 200);
     if (const auto seconds = submitted.text_if_sent("sweep_interval_seconds"))
@@ -130,7 +130,7 @@ async::task<http::response> change_settings(gateway& app, http::request& request
     std::optional<base::time_point> end_of_day;
     if (!until.empty())
         end_of_day = validate_time(until + "T23:59:59Z", "access_until"); // rejects an invalid date
-    if (const auto day = site::parse_day_range(until, site::reader_of(who)))
+    if (const auto day = site::parse_day_range(until, site::reader_of(viewer)))
         end_of_day = texts::within_last_day(day->to); // in the author's calendar
     desired.state = submitted.text_or("paused", "") == "on" ? course_state::paused : course_state::connected;
     desired.unlock_on_review = submitted.text_or("unlock_on_review", "") == "on";
@@ -138,16 +138,17 @@ async::task<http::response> change_settings(gateway& app, http::request& request
     desired.students_losing_access = read_confirmed_loss(submitted);
     submitted.reject_unread_fields();
     const auto source = credentials_source(desired, app.environment_course);
-    const auto by = who.as_actor(request);
-    course there;
+    const auto by = viewer.as_actor(request);
+    course stored_course;
     put_course_result preview;
     bool needs_confirmation = false;
     co_await app.db.transact([&](db::transaction& tx) {
-        there = require_course(tx, desired.id, "course");
-        if (there.archived_at)
-            desired.state = there.state;
+        stored_course = require_course(tx, desired.id, "course");
+        if (stored_course.archived_at)
+            desired.state = stored_course.state;
         // An unchanged day keeps the stored time: access may have ended at noon.
-        desired.access_until = until == last_access_day(there, who) ? there.access_until : end_of_day;
+        desired.access_until =
+            until == last_access_day(stored_course, viewer) ? stored_course.access_until : end_of_day;
         preview = put_course(tx, app.keys, by, desired, source, true);
         needs_confirmation = preview.students_losing_access > desired.students_losing_access ||
                              (!is_confirmed && !preview.students_outlasting.empty());
@@ -157,11 +158,11 @@ async::task<http::response> change_settings(gateway& app, http::request& request
     if (!needs_confirmation)
         co_return http::response::redirect(course_settings_path(desired.id) + "?done=settings");
 
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     const auto sentence = describe_earlier_end(tr, preview);
-    const access_loss_question question{preview.students_losing_access, tr.text(say("Earlier expiry date")),
-        sentence, tr.text(say("Yes, end access earlier")), course_settings_path(desired.id)};
-    co_return confirm_access_loss(app, request, who, there, submitted, question);
+    const access_loss_question question{preview.students_losing_access, tr.text(msg("Earlier expiry date")),
+        sentence, tr.text(msg("Yes, end access earlier")), course_settings_path(desired.id)};
+    co_return confirm_access_loss(app, request, viewer, stored_course, submitted, question);
 }
 
 } // namespace
@@ -171,77 +172,78 @@ std::string course_settings_path(std::int64_t course_id)
     return path_of_course(course_id) + "/settings";
 }
 
-async::task<nlohmann::json> course_settings_json(gateway& app, const visitor& who, std::int64_t course_id)
+async::task<nlohmann::json> course_settings_json(gateway& app, const visitor& viewer, std::int64_t course_id)
 {
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     course_sync_state state;
     const auto cards = co_await app.db.snapshot([&](db::transaction& tx) {
         state = {require_course(tx, course_id, "course"), health_of_course(tx, course_id),
             provider_health_of(tx, course_id)};
         nlohmann::json out{{"course_summary", course_summary_json(tr, load_course_summary(tx, course_id))}};
-        if (rights_of(who, right::course).can_view(course_id))
+        if (rights_of(viewer, right::course).can_view(course_id))
             out["subscription"] = subscription_card_json(tx, tr, state.course);
-        if (rights_of(who, right::owner).can_view(course_id))
+        if (rights_of(viewer, right::owner).can_view(course_id))
             out["keys"] = keys_card_json(tr, state.course, probe_status_of(tx, course_id));
-        if (rights_of(who, right::owner).can_edit(course_id)) {
-            out["transfer"] = transfer_card_json(tx, app, who, course_id);
+        if (rights_of(viewer, right::owner).can_edit(course_id)) {
+            out["transfer"] = transfer_card_json(tx, app, viewer, course_id);
             if (const auto count = count_ending_subscriptions(tx, course_id); count > 0)
                 out["ending"] = {
-                    {"count", count}, {"label", tr.plural(say("Stop renewing {n} paid subscription"),
-                                                    say("Stop renewing {n} paid subscriptions"), count)}};
+                    {"count", count}, {"label", tr.plural(msg("Stop renewing {n} paid subscription"),
+                                                    msg("Stop renewing {n} paid subscriptions"), count)}};
         }
         return out;
     });
-    auto data = course_header_json(app, state.course, "settings", who);
+    auto data = course_header_json(app, state.course, "settings", viewer);
     data.update(cards);
     if (!state.course.archived_at) {
         data["sync"] = sync_status_json(tr, app.pages, state);
         data["sync"]["problems"] = connection_problems(tr, state.sync_health, state.provider);
     }
-    data["is_operator"] = rights_of(who).sees_all;
+    data["is_operator"] = rights_of(viewer).sees_all;
     data["own_title"] = state.course.title;
     data["unlock_on_review"] = state.course.unlock_on_review;
     data["contact"] = state.course.contact;
     data["sweep_interval_seconds"] = state.course.sweep_interval_seconds
                                          ? std::to_string(*state.course.sweep_interval_seconds)
                                          : std::string();
-    data["access_until"] = last_access_day(state.course, who);
+    data["access_until"] = last_access_day(state.course, viewer);
     co_return data;
 }
 
 async::task<http::response> render_course_settings(
-    gateway& app, const visitor& who, std::int64_t course_id, std::string wrong)
+    gateway& app, const visitor& viewer, std::int64_t course_id, std::string error_text)
 {
-    auto data = co_await course_settings_json(app, who, course_id);
-    data["wrong"] = std::move(wrong);
-    co_return render_admin_page(app, who, "/admin/courses", "course_settings", std::move(data), 422);
+    auto data = co_await course_settings_json(app, viewer, course_id);
+    data["wrong"] = std::move(error_text);
+    co_return render_admin_page(app, viewer, "/admin/courses", "course_settings", std::move(data), 422);
 }
 
-async::task<http::response> course_settings_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> course_settings_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
-    auto data = co_await course_settings_json(app, who, id);
+    require_can_view(viewer, id);
+    auto data = co_await course_settings_json(app, viewer, id);
     if (const auto done = request.query.get("done"))
-        data["done"] = app.pages.text(who.language,
+        data["done"] = app.pages.text(viewer.language,
             *done == "restored"
-                ? say("Course restored. Lessons that were passed in the meantime will unlock shortly.")
-                : say("Saved."));
-    co_return render_admin_page(app, who, "/admin/courses", "course_settings", std::move(data));
+                ? msg("Course restored. Lessons that were passed in the meantime will unlock shortly.")
+                : msg("Saved."));
+    co_return render_admin_page(app, viewer, "/admin/courses", "course_settings", std::move(data));
 }
 
-async::task<http::response> course_settings_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> course_settings_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    std::string wrong;
+    std::string error_text;
     try {
-        co_return co_await change_settings(app, request, who);
+        co_return co_await change_settings(app, request, viewer);
     }
     catch (const request_error& error) {
         if (error.kind() != error_kind::invalid)
             throw;
-        wrong = record_form_error(app.pages, who, error).sentence;
+        error_text = record_form_error(app.pages, viewer, error).sentence;
     }
-    co_return co_await render_course_settings(app, who, path_id(request, "course_id"), std::move(wrong));
+    co_return co_await render_course_settings(
+        app, viewer, path_id(request, "course_id"), std::move(error_text));
 }
 
 } // namespace coursegate::web_gateway

@@ -209,7 +209,7 @@ async::task<http::response> request_sweep_route(gateway& app, api_call& call)
 {
     const auto id = path_id(call.request, "course_id");
     body_reader body(call.request);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         request_sweep(tx, call.by, id);
@@ -248,10 +248,10 @@ async::task<http::response> verify_credentials_route(gateway& app, api_call& cal
     out["title"] = tried.title;
     out["problems"] = nlohmann::json::array();
     for (const auto problem : tried.problems) {
-        nlohmann::json one;
-        one["problem"] = to_string(problem);
-        one["sentence"] = problem_message(problem);
-        out["problems"].push_back(std::move(one));
+        nlohmann::json item;
+        item["problem"] = to_string(problem);
+        item["sentence"] = problem_message(problem);
+        out["problems"].push_back(std::move(item));
     }
     co_return http::response::json(200, out);
 }
@@ -268,33 +268,33 @@ async::task<http::response> put_course_route(gateway& app, api_call& call)
     const auto desired = parse_course_settings(std::move(body), call.request);
     const bool has_keys = desired.stepik_client_id || desired.stepik_client_secret ||
                           desired.boomstream_api_key || desired.default_subscription || copy_from;
-    if (has_keys && !rights_of(call.who, right::owner).can_edit(desired.id))
+    if (has_keys && !rights_of(call.viewer, right::owner).can_edit(desired.id))
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Only the author can change the API keys of a course.");
     if (copy_from)
-        require_can_edit(rights_of(call.who, right::owner), *copy_from, "copy_from");
+        require_can_edit(rights_of(call.viewer, right::owner), *copy_from, "copy_from");
     const auto source = credentials_source(desired, app.environment_course);
-    auto updates = co_await verify_key_updates(app, call.who, desired, true);
+    auto updates = co_await verify_key_updates(app, call.viewer, desired, true);
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (!dry_run)
-            save_key_updates(tx, app, call.who, call.by, desired.id, updates);
-        const auto done = put_course(tx, app.keys, call.by,
+            save_key_updates(tx, app, call.viewer, call.by, desired.id, updates);
+        const auto saved = put_course(tx, app.keys, call.by,
             copy_from ? with_copied_settings(tx, app.keys, call.by, *copy_from, desired) : desired, source,
             dry_run);
         if (copy_from && !dry_run)
-            start_course_copy(tx, call.by, *copy_from, done.course, done.created, may_drop_paywall,
+            start_course_copy(tx, call.by, *copy_from, saved.course, saved.created, may_drop_paywall,
                 first_unlock_date.value_or(""));
-        auto out = json_of(done.course);
+        auto out = json_of(saved.course);
         for (const auto& update : updates)
             out["other_courses"].push_back(key_update_json(update));
         if (dry_run) {
-            out["students_losing_access"] = done.students_losing_access;
+            out["students_losing_access"] = saved.students_losing_access;
             out["students_outlasting"] = nlohmann::json::array();
-            for (const auto& student : done.students_outlasting)
+            for (const auto& student : saved.students_outlasting)
                 out["students_outlasting"].push_back(
                     {{"user_id", json_of(student.user_id)}, {"access_until", json_of(student.access_until)}});
         }
-        return json_response(done.created && !dry_run ? 201 : 200, out);
+        return json_response(saved.created && !dry_run ? 201 : 200, out);
     });
 }
 

@@ -9,7 +9,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 } // namespace
 
@@ -40,22 +40,22 @@ async::task<std::map<std::string, subscription_view>> fetch_subscriptions(
         if (std::chrono::steady_clock::now() >= until)
             break;
         auto view = co_await checks.boomstream.list_videos(api_key, code);
-        const bool goes_on = !view.error || *view.error == credential_problem::subscription_not_found ||
-                             *view.error == credential_problem::boomstream_unclear;
+        const bool can_continue = !view.error || *view.error == credential_problem::subscription_not_found ||
+                                  *view.error == credential_problem::boomstream_unclear;
         out.emplace(code, std::move(view));
-        if (!goes_on) // a wrong key, or Boomstream is down: the next call would fail, too
+        if (!can_continue) // a wrong key, or Boomstream is down: the next call would fail, too
             break;
     }
     co_return out;
 }
 
 async::task<project_view> fetch_project_subscriptions(course_checks& checks, base::secret api_key,
-    std::optional<std::string> own, std::function<bool(const project_view&)> is_enough)
+    std::optional<std::string> own_subscription, std::function<bool(const project_view&)> is_enough)
 {
     const auto until = std::chrono::steady_clock::now() + lookup_timeout;
     project_view out;
-    if (own) {
-        std::set<std::string> first{*own};
+    if (own_subscription) {
+        std::set<std::string> first{*own_subscription};
         out.subscriptions = co_await fetch_subscriptions(checks, api_key, std::move(first));
         if (is_enough(out))
             co_return out;
@@ -80,48 +80,48 @@ std::string_view problem_message(credential_problem problem)
 {
     switch (problem) {
     case credential_problem::stepik_unavailable:
-        return say("Stepik is not responding correctly. Try again in a minute.");
+        return msg("Stepik is not responding correctly. Try again in a minute.");
     case credential_problem::stepik_busy:
-        return say("The Stepik rate limit was reached. Try again in a minute.");
+        return msg("The Stepik rate limit was reached. Try again in a minute.");
     case credential_problem::wrong_secret:
-        return say(
+        return msg(
             "Stepik rejected this client ID and secret. Copy both from your application at "
             "stepik.org/oauth2/applications (client type confidential, grant type client credentials).");
     case credential_problem::course_not_found:
-        return say("No Stepik course with this ID is visible to the application owner.");
+        return msg("No Stepik course with this ID is visible to the application owner.");
     case credential_problem::grade_book_not_visible:
-        return say(
+        return msg(
             "The application owner cannot view the gradebook of this course. Create the application as "
             "the course author, or ask the author for that permission.");
     case credential_problem::grade_book_needs_plan:
-        return say("Stepik provides the gradebook only for paid courses or with its Enterprise plan. The "
+        return msg("Stepik provides the gradebook only for paid courses or with its Enterprise plan. The "
                    "course works without it: each student signs in with Stepik once, and you see only those "
                    "students.");
     case credential_problem::grade_book_refused:
-        return say("Stepik denied access to the gradebook, although you own the course. Try again in a "
+        return msg("Stepik denied access to the gradebook, although you own the course. Try again in a "
                    "minute. If you save anyway and the problem persists, each student will be asked to "
                    "connect Stepik.");
     case credential_problem::learners_not_visible:
-        return say(
+        return msg(
             "The application owner cannot view the student list on Stepik, so students cannot be found "
             "by email. Add the owner to the course staff.");
     case credential_problem::lessons_refused:
-        return say("Stepik denied access to the lessons and steps of the course. Create the application as "
+        return msg("Stepik denied access to the lessons and steps of the course. Create the application as "
                    "the course author.");
     case credential_problem::learner_search_refused:
-        return say("Stepik denied access to student search, so students cannot be found by email. Check the "
+        return msg("Stepik denied access to student search, so students cannot be found by email. Check the "
                    "permissions of the application owner.");
     case credential_problem::buyer_calls_refused:
-        return say("Boomstream accepts the key but rejects requests about buyers, so videos cannot be "
+        return msg("Boomstream accepts the key but rejects requests about buyers, so videos cannot be "
                    "unlocked. Ask Boomstream support whether your plan includes the PPV API.");
     case credential_problem::boomstream_unavailable:
-        return say("Boomstream is not responding correctly. Try again in a minute.");
+        return msg("Boomstream is not responding correctly. Try again in a minute.");
     case credential_problem::boomstream_unclear:
-        return say("Boomstream returned an unexpected response.");
+        return msg("Boomstream returned an unexpected response.");
     case credential_problem::wrong_api_key:
-        return say("Boomstream rejected this API key. Copy it from your Boomstream project settings.");
+        return msg("Boomstream rejected this API key. Copy it from your Boomstream project settings.");
     case credential_problem::subscription_not_found:
-        return say("No subscription with this code was found in the project of this API key.");
+        return msg("No subscription with this code was found in the project of this API key.");
     }
     return {};
 }

@@ -60,9 +60,9 @@ struct project_view
 };
 
 // The same for the project's subscriptions that may serve students, starting with the course's default subscription
-// `own`, until `is_enough` or the time runs out.
+// `own_subscription`, until `is_enough` or the time runs out.
 async::task<project_view> fetch_project_subscriptions(course_checks& checks, base::secret api_key,
-    std::optional<std::string> own, std::function<bool(const project_view&)> is_enough);
+    std::optional<std::string> own_subscription, std::function<bool(const project_view&)> is_enough);
 
 // A translatable message.
 std::string_view problem_message(credential_problem problem);

@@ -9,8 +9,8 @@
 namespace coursegate::web_gateway {
 
 environment_course::environment_course(
-    db::pool& db, const base::keyring& keys, std::optional<course_settings> given)
-    : db_(db), keys_(keys), configured_(std::move(given))
+    db::pool& db, const base::keyring& keys, std::optional<course_settings> from_env)
+    : db_(db), keys_(keys), configured_(std::move(from_env))
 {}
 
 async::task<void> environment_course::start()
@@ -19,7 +19,7 @@ async::task<void> environment_course::start()
     if (!configured_)
         co_return;
     actor by;
-    by.who = "environment";
+    by.principal = "environment";
     by.request_id = base::to_string(base::new_uuid());
     const auto done = co_await db_.transact(
         [&](db::transaction& tx) { return put_course(tx, keys_, by, *configured_, "environment"); });

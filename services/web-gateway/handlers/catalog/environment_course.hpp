@@ -18,7 +18,7 @@ namespace coursegate::web_gateway {
 class environment_course final : public async::component
 {
 public:
-    environment_course(db::pool& db, const base::keyring& keys, std::optional<course_settings> given);
+    environment_course(db::pool& db, const base::keyring& keys, std::optional<course_settings> from_env);
 
     std::string_view name() const override { return "environment-course"; }
     async::task<void> start() override; // throws base::dependency_down

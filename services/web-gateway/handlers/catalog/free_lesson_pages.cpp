@@ -30,21 +30,21 @@ constexpr std::size_t max_free_lessons = 1000;
 
 std::string free_video_problem_text(const page_translator& tr, const free_video_problem& problem)
 {
-    static constexpr std::array<std::pair<std::string_view, std::string_view>, 6> known{{
-        {"not_listed", say("No subscription with this code was found in the project of this API key.")},
+    static constexpr std::array<std::pair<std::string_view, std::string_view>, 6> explanations{{
+        {"not_listed", msg("No subscription with this code was found in the project of this API key.")},
         {"not_single",
-            say("This is a “group” subscription, where one code unlocks all videos. Use a “single” "
+            msg("This is a “group” subscription, where one code unlocks all videos. Use a “single” "
                 "subscription.")},
         {"device_ban",
-            say("This subscription blocks viewing on multiple devices at once, so visitors would interrupt "
+            msg("This subscription blocks viewing on multiple devices at once, so visitors would interrupt "
                 "each other. Disable that restriction in Boomstream.")},
-        {"video_missing", say("Video not found in this Boomstream subscription.")},
-        {"buyer_missing", say("Boomstream did not save the visitor access code.")},
+        {"video_missing", msg("Video not found in this Boomstream subscription.")},
+        {"buyer_missing", msg("Boomstream did not save the visitor access code.")},
         {"devices_limited",
-            say("Boomstream limits the number of visitor devices. Increase the number of activations in "
+            msg("Boomstream limits the number of visitor devices. Increase the number of activations in "
                 "this subscription.")},
     }};
-    for (const auto& [name, explanation] : known)
+    for (const auto& [name, explanation] : explanations)
         if (problem.problem == name)
             return tr.text(explanation);
     return translate(tr, faults::describe_boomstream_error(problem.detail));
@@ -65,7 +65,7 @@ nlohmann::json free_lessons_json(const free_lesson_status& status)
 
 // `entered` is the subscription code of a form that was rejected with `error`.
 async::task<http::response> render_free_lesson_form(
-    gateway& app, const http::request& request, const visitor& who, std::string entered, std::string error)
+    gateway& app, const http::request& request, const visitor& viewer, std::string entered, std::string error)
 {
     const auto id = path_id(request, "course_id");
     free_lesson_status status;
@@ -75,13 +75,13 @@ async::task<http::response> render_free_lesson_form(
         return loaded;
     });
     const auto& lesson = require_course_lesson(view, path_id(request, "lesson_id"));
-    const page_translator tr(app.pages, who);
-    auto data = lesson_header_json(app, view.course, view.summary, lesson, who);
-    data["may_change"] = rights_of(who, right::free_access).can_edit(id);
+    const page_translator tr(app.pages, viewer);
+    auto data = lesson_header_json(app, view.course, view.summary, lesson, viewer);
+    data["may_change"] = rights_of(viewer, right::free_access).can_edit(id);
     data["subscription_code"] = error.empty() ? status.subscription_code.value_or("") : entered;
     data["wrong"] = error;
     if (request.query.get("done"))
-        data["done"] = tr.text(say("Saved."));
+        data["done"] = tr.text(msg("Saved."));
     const auto& code = status.subscription_code;
     data["asks_for_subscription"] = !error.empty() || !status.problems.empty() ||
                                     (code ? !view.media.created_subscriptions.contains(*code)
@@ -90,17 +90,17 @@ async::task<http::response> render_free_lesson_form(
         data["free"] = {{"blocker", free_lesson_blocker(tr, view, status, lesson)},
             {"plays", std::ranges::binary_search(status.playing, lesson.id)}};
     co_return render_admin_page(
-        app, who, "/admin/courses", "course_lesson_free", std::move(data), error.empty() ? 200 : 422);
+        app, viewer, "/admin/courses", "course_lesson_free", std::move(data), error.empty() ? 200 : 422);
 }
 
 access_loss_question free_lesson_end_question(
     const page_translator& tr, int students, const std::string& back_path)
 {
-    return {students, tr.text(say("Stop offering this lesson for free?")),
-        tr.plural(say("Visitors will lose the video, and so will {n} student who has not unlocked it."),
-            say("Visitors will lose the video, and so will {n} students who have not unlocked it."),
+    return {students, tr.text(msg("Stop offering this lesson for free?")),
+        tr.plural(msg("Visitors will lose the video, and so will {n} student who has not unlocked it."),
+            msg("Visitors will lose the video, and so will {n} students who have not unlocked it."),
             students),
-        tr.text(say("Stop offering for free")), back_path};
+        tr.text(msg("Stop offering for free")), back_path};
 }
 
 // A free lesson has no date, so those who wait only for that unlock it for good.
@@ -121,12 +121,12 @@ int count_students_gaining_if_free(db::transaction& tx, const course& course, st
 access_loss_question early_free_lesson_question(
     const page_translator& tr, int students, const std::string& back_path)
 {
-    return {students, tr.text(say("Make this lesson free before its unlock date?")),
+    return {students, tr.text(msg("Make this lesson free before its unlock date?")),
         tr.plural(
-            say("{n} student who is waiting for that date will get the video now, and will keep it even if the lesson stops being free."),
-            say("{n} students who are waiting for that date will get the video now, and will keep it even if the lesson stops being free."),
+            msg("{n} student who is waiting for that date will get the video now, and will keep it even if the lesson stops being free."),
+            msg("{n} students who are waiting for that date will get the video now, and will keep it even if the lesson stops being free."),
             students),
-        tr.text(say("Make free")), back_path};
+        tr.text(msg("Make free")), back_path};
 }
 
 } // namespace
@@ -136,38 +136,38 @@ std::string free_lesson_blocker(
 {
     if (std::ranges::find(view.media.existing, lesson.id, &media_part::lesson_id) ==
         view.media.existing.end())
-        return tr.text(say("The lesson has no video yet."));
+        return tr.text(msg("The lesson has no video yet."));
     if (!view.course.has_boomstream_key)
-        return tr.text(say("The Boomstream API key is missing"));
+        return tr.text(msg("The Boomstream API key is missing"));
     if (view.course.state == course_state::paused || view.course.has_ended(base::now()))
-        return tr.text(say("The course is paused, or access to it has expired."));
+        return tr.text(msg("The course is paused, or access to it has expired."));
     const auto& code = status.subscription_code;
     if (!code)
         return status.is_subscription_pending
                    ? std::string()
-                   : tr.text(say("We could not create a subscription for visitors in Boomstream."));
+                   : tr.text(msg("We could not create a subscription for visitors in Boomstream."));
     if (const auto obstacle = free_subscription_error(view.media, *code); !obstacle.empty())
         return tr.text(obstacle);
     if (type_of_subscription(view.media, *code).empty())
         return tr.text(
-            say("Boomstream has not reported the subscription type yet. If this persists, check the code "
+            msg("Boomstream has not reported the subscription type yet. If this persists, check the code "
                 "or select the type under “Subscription”."));
     const auto problem = std::ranges::find(status.problems, lesson.id, &free_video_problem::lesson_id);
     return problem == status.problems.end() ? std::string() : free_video_problem_text(tr, *problem);
 }
 
 async::task<http::response> free_lesson_settings_page(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    require_can_view(who, path_id(request, "course_id"));
-    co_return co_await render_free_lesson_form(app, request, who, "", "");
+    require_can_view(viewer, path_id(request, "course_id"));
+    co_return co_await render_free_lesson_form(app, request, viewer, "", "");
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form again leaves the same lessons free.
-async::task<http::response> free_lesson_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> free_lesson_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     const auto lesson_id = path_id(request, "lesson_id");
     auto submitted = submitted_form(request);
     const bool is_free = submitted.text("free") == "on";
@@ -176,9 +176,9 @@ async::task<http::response> free_lesson_form(gateway& app, http::request& reques
     submitted.reject_unread_fields();
     course edited;
     int affected = 0;
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+        co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
             std::optional<std::string> code;
             if (is_free && !entered.empty())
                 code = validate_subscription_code(entered, "subscription_code");
@@ -196,11 +196,11 @@ async::task<http::response> free_lesson_form(gateway& app, http::request& reques
         }));
     if (affected > confirmed) {
         const auto question = is_free ? early_free_lesson_question : free_lesson_end_question;
-        co_return confirm_access_loss(app, request, who, edited, submitted,
-            question(page_translator(app.pages, who), affected, request.path));
+        co_return confirm_access_loss(app, request, viewer, edited, submitted,
+            question(page_translator(app.pages, viewer), affected, request.path));
     }
     if (!error.empty())
-        co_return co_await render_free_lesson_form(app, request, who, entered, error);
+        co_return co_await render_free_lesson_form(app, request, viewer, entered, error);
     co_return http::response::redirect(
         is_free ? request.path + "?done=saved" : path_of_lesson_row(id, lesson_id, "saved"));
 }
@@ -226,7 +226,7 @@ async::task<http::response> put_free_lessons_route(gateway& app, api_call& call)
         row.reject_unread_fields();
     }
     const auto code = body.optional_text("subscription_code", validate_subscription_code);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         put_free_lessons(tx, call.by, id, lessons, code, "lessons");

@@ -16,8 +16,8 @@ std::string free_lesson_blocker(const page_translator& tr, const media_view& vie
 
 // GET, POST /admin/courses/{course_id}/lessons/{lesson_id}/free
 async::task<http::response> free_lesson_settings_page(
-    gateway& app, http::request& request, const visitor& who);
-async::task<http::response> free_lesson_form(gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> free_lesson_form(gateway& app, http::request& request, const visitor& viewer);
 // GET, PUT /v1/courses/{course_id}/free-lessons
 async::task<http::response> free_lessons_route(gateway& app, api_call& call);
 async::task<http::response> put_free_lessons_route(gateway& app, api_call& call);

@@ -33,9 +33,9 @@ bool is_set_by_environment(const gateway& app, const course_settings& settings)
 
 // Includes the course of `desired`. Each update has a problem until it is verified.
 std::vector<key_update> list_key_updates(
-    db::transaction& tx, const gateway& app, const visitor& who, const course_settings& desired)
+    db::transaction& tx, const gateway& app, const visitor& viewer, const course_settings& desired)
 {
-    const auto holders = list_key_holders(tx, who.user_id, desired.id);
+    const auto holders = list_key_holders(tx, viewer.user_id, desired.id);
     if (holders.empty())
         return {};
     const auto edited = require_course(tx, desired.id, "course_id");
@@ -61,7 +61,7 @@ std::vector<key_update> list_key_updates(
             update.problem = credential_problem::boomstream_unavailable;
             break;
         }
-        if (rights_of(who, right::owner).can_edit(holder.course_id) &&
+        if (rights_of(viewer, right::owner).can_edit(holder.course_id) &&
             !is_set_by_environment(app, update.settings))
             out.push_back(std::move(update));
     }
@@ -117,18 +117,18 @@ bool changes_boomstream_key(const course_settings& desired, const course_keys& s
 }
 
 async::task<std::vector<key_update>> verify_key_updates(
-    gateway& app, const visitor& who, const course_settings& desired, bool verifies_own_course)
+    gateway& app, const visitor& viewer, const course_settings& desired, bool verifies_own_course)
 {
-    std::vector<key_update> own, others;
+    std::vector<key_update> own_updates, others;
     if (!desired.stepik_client_secret && !desired.boomstream_api_key)
         co_return others;
     auto all = co_await app.db.snapshot(
-        [&](db::transaction& tx) { return list_key_updates(tx, app, who, desired); });
+        [&](db::transaction& tx) { return list_key_updates(tx, app, viewer, desired); });
     for (auto& update : all)
-        (update.holder.course_id == desired.id ? own : others).push_back(std::move(update));
-    if (verifies_own_course && !own.empty()) {
-        co_await verify_all(app.checks, own);
-        for (const auto& update : own)
+        (update.holder.course_id == desired.id ? own_updates : others).push_back(std::move(update));
+    if (verifies_own_course && !own_updates.empty()) {
+        co_await verify_all(app.checks, own_updates);
+        for (const auto& update : own_updates)
             if (update.problem)
                 throw validation_error(update.holder.provider == key_provider::stepik ? "stepik_client_secret"
                                                                                       : "boomstream_api_key",
@@ -139,7 +139,7 @@ async::task<std::vector<key_update>> verify_key_updates(
     co_return others;
 }
 
-void save_key_updates(db::transaction& tx, const gateway& app, const visitor& who, const actor& by,
+void save_key_updates(db::transaction& tx, const gateway& app, const visitor& viewer, const actor& by,
     std::int64_t course_id, std::vector<key_update>& updates)
 {
     if (updates.empty())
@@ -149,7 +149,7 @@ void save_key_updates(db::transaction& tx, const gateway& app, const visitor& wh
         course_ids.insert(update.holder.course_id);
     for (const auto id : course_ids)
         lock_course(tx, id);
-    const auto holders = list_key_holders(tx, who.user_id, course_id);
+    const auto holders = list_key_holders(tx, viewer.user_id, course_id);
     std::erase_if(updates, [&](const key_update& update) {
         return std::ranges::none_of(holders, [&](const key_holder& holder) {
             return holder.course_id == update.holder.course_id && holder.provider == update.holder.provider;
@@ -162,16 +162,16 @@ void save_key_updates(db::transaction& tx, const gateway& app, const visitor& wh
 }
 
 http::response render_key_updates(
-    gateway& app, const visitor& who, const course& changed, const std::vector<key_update>& updates)
+    gateway& app, const visitor& viewer, const course& changed, const std::vector<key_update>& updates)
 {
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     nlohmann::json data{{"course_title", changed.name()}, {"course_path", path_of_course(changed.id)}};
     for (const auto& update : updates)
         data[update.problem ? "kept" : "saved"]["courses"].push_back(
             nlohmann::json{{"other_id", update.holder.course_id}, {"other_title", update.holder.course_title},
                 {"provider", update.holder.provider == key_provider::stepik ? "Stepik" : "Boomstream"},
                 {"why", update.problem ? tr.text(problem_message(*update.problem)) : std::string()}});
-    return render_admin_page(app, who, "/admin/courses", "keys_changed", std::move(data));
+    return render_admin_page(app, viewer, "/admin/courses", "keys_changed", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

@@ -27,15 +27,15 @@ struct key_update
 // Verifies the keys that `desired` changes, in the other courses that hold them. It only reads, so a crash leaves
 // nothing. With `verifies_own_course`, it also throws `request_error` if they do not work for the course of `desired`.
 async::task<std::vector<key_update>> verify_key_updates(
-    gateway& app, const visitor& who, const course_settings& desired, bool verifies_own_course);
+    gateway& app, const visitor& viewer, const course_settings& desired, bool verifies_own_course);
 
 // Saves the verified keys, and erases the updates of courses that no longer hold the old key. Call it before the course
 // `course_id` gets the new keys, in the same transaction.
-void save_key_updates(db::transaction& tx, const gateway& app, const visitor& who, const actor& by,
+void save_key_updates(db::transaction& tx, const gateway& app, const visitor& viewer, const actor& by,
     std::int64_t course_id, std::vector<key_update>& updates);
 
 // Tells which courses have the new key, and which have kept the old one.
 http::response render_key_updates(
-    gateway& app, const visitor& who, const course& changed, const std::vector<key_update>& updates);
+    gateway& app, const visitor& viewer, const course& changed, const std::vector<key_update>& updates);
 
 } // namespace coursegate::web_gateway

@@ -34,45 +34,47 @@ described_lesson require_described_lesson(db::transaction& tx, const http::reque
 }
 
 async::task<http::response> render_description_editor(
-    gateway& app, const http::request& request, const visitor& who, std::string entered, std::string error)
+    gateway& app, const http::request& request, const visitor& viewer, std::string entered, std::string error)
 {
     course_summary summary;
     const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         summary = load_course_summary(tx, path_id(request, "course_id"));
         return require_described_lesson(tx, request);
     });
-    auto data = lesson_header_json(app, found.course, summary, found.lesson, who);
+    auto data = lesson_header_json(app, found.course, summary, found.lesson, viewer);
     data.update({{"wrong", error}, {"description", error.empty() ? found.description : entered},
         {"description_html", markdown_to_html(found.description, 3)}});
     if (request.query.get("done"))
-        data["done"] = app.pages.text(who.language, say("Saved."));
-    co_return render_admin_page(
-        app, who, "/admin/courses", "course_lesson_description", std::move(data), error.empty() ? 200 : 422);
+        data["done"] = app.pages.text(viewer.language, msg("Saved."));
+    co_return render_admin_page(app, viewer, "/admin/courses", "course_lesson_description", std::move(data),
+        error.empty() ? 200 : 422);
 }
 
 } // namespace
 
-async::task<http::response> lesson_description_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> lesson_description_page(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    require_can_view(who, path_id(request, "course_id"));
-    co_return co_await render_description_editor(app, request, who, "", "");
+    require_can_view(viewer, path_id(request, "course_id"));
+    co_return co_await render_description_editor(app, request, viewer, "", "");
 }
 
-async::task<http::response> lesson_description_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> lesson_description_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    require_can_edit(who, path_id(request, "course_id"));
+    require_can_edit(viewer, path_id(request, "course_id"));
     auto f = submitted_form(request, form::signed_in_limits);
     const auto entered = f.text("description");
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto error =
-        co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
+        co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
             const auto found = require_described_lesson(tx, request);
             put_lesson_description(tx, by, found.course.id, found.lesson.id, entered);
         }));
     if (error.empty())
         co_return http::response::redirect(request.path + "?done=saved");
-    co_return co_await render_description_editor(app, request, who, entered, error);
+    co_return co_await render_description_editor(app, request, viewer, entered, error);
 }
 
 async::task<http::response> lesson_description_route(gateway& app, api_call& call)

@@ -7,8 +7,10 @@
 namespace coursegate::web_gateway {
 
 // GET, POST /admin/courses/{course_id}/lessons/{lesson_id}/description
-async::task<http::response> lesson_description_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> lesson_description_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> lesson_description_page(
+    gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> lesson_description_form(
+    gateway& app, http::request& request, const visitor& viewer);
 // GET, PUT /v1/courses/{course_id}/lessons/{lesson_id}/description
 async::task<http::response> lesson_description_route(gateway& app, api_call& call);
 async::task<http::response> put_description_route(gateway& app, api_call& call);

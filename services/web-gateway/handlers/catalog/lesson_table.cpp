@@ -72,24 +72,24 @@ std::string_view video_badge_text(video_status status)
 {
     switch (status) {
     case video_status::ready:
-        return say("Ready");
+        return msg("Ready");
     case video_status::processing:
-        return say("Being processed");
+        return msg("Being processed");
     case video_status::missing:
-        return say("Missing");
+        return msg("Missing");
     case video_status::not_in_subscription:
-        return say("Not in subscription");
+        return msg("Not in subscription");
     case video_status::not_checked:
         break;
     }
-    return say("Not checked");
+    return msg("Not checked");
 }
 
 // Red means that an earned video fails.
 nlohmann::json lesson_badge_json(const page_translator& tr, const lesson_table_row& row)
 {
     const auto* video = row.least_ready;
-    nlohmann::json out{{"label", tr.text(video ? video_badge_text(video->status) : say("No video"))}};
+    nlohmann::json out{{"label", tr.text(video ? video_badge_text(video->status) : msg("No video"))}};
     if (video && video->status == video_status::ready)
         out.update({{"tone", "open"}, {"icon", "check"}});
     else if (video && prevents_playback(video->status) && row.waiting_students > 0)
@@ -119,15 +119,15 @@ std::string rule_cell_text(const page_translator& tr, courses::rule_kind rule, c
 {
     switch (rule) {
     case courses::rule_kind::on_pass:
-        return tr.text(say("After passing"));
+        return tr.text(msg("After passing"));
     case courses::rule_kind::always:
-        return tr.text(say("Everyone signed in"));
+        return tr.text(msg("Everyone signed in"));
     case courses::rule_kind::on_enrollment:
-        return tr.text(say("Everyone enrolled"));
+        return tr.text(msg("Everyone enrolled"));
     case courses::rule_kind::with_previous:
-        return tr.text(say("With the previous"));
+        return tr.text(msg("With the previous"));
     case courses::rule_kind::manual:
-        return tr.text(say("Manually only"));
+        return tr.text(msg("Manually only"));
     case courses::rule_kind::after_days:
         break;
     }
@@ -146,7 +146,7 @@ std::string own_rule_text(
 
 std::string unlock_date_text(const page_translator& tr, const std::optional<base::time_point>& date)
 {
-    return date ? tr.text(say("not before {time}"), {{"time", tr.with_full_dates().format_time(*date)}})
+    return date ? tr.text(msg("not before {time}"), {{"time", tr.with_full_dates().format_time(*date)}})
                 : std::string();
 }
 
@@ -191,7 +191,7 @@ nlohmann::json lesson_table_row_json(
         out.update({{"code", row.least_ready->boom_media}, {"poster", row.videos.front()->poster}});
     else if (row.waiting_students > 0)
         out["waiting"] =
-            tr.plural(say("{n} student is waiting"), say("{n} students are waiting"), row.waiting_students);
+            tr.plural(msg("{n} student is waiting"), msg("{n} students are waiting"), row.waiting_students);
     return out;
 }
 
@@ -224,14 +224,14 @@ nlohmann::json lesson_table_figures(
     nlohmann::json out;
     if (awaiting_video.size() > 1)
         out["without_videos"] = {{"lesson_ids", awaiting_video},
-            {"sentence", tr.plural(say("{n} lesson has no video."), say("{n} lessons have no video."),
+            {"sentence", tr.plural(msg("{n} lesson has no video."), msg("{n} lessons have no video."),
                              std::ssize(awaiting_video))}};
     out["readiness"] =
-        expected == 0 ? tr.text(say("No videos yet"))
-                      : tr.plural(say("{ready} of {n} video is ready"),
-                            say("{ready} of {n} videos are ready"), expected, {{"ready", tr.number(ready)}});
+        expected == 0 ? tr.text(msg("No videos yet"))
+                      : tr.plural(msg("{ready} of {n} video is ready"),
+                            msg("{ready} of {n} videos are ready"), expected, {{"ready", tr.number(ready)}});
     if (const auto n = std::ranges::count_if(rows, &lesson_table_row::needs_attention); n > 0)
-        out["attention"] = tr.plural(say("{n} lesson needs attention"), say("{n} lessons need attention"), n);
+        out["attention"] = tr.plural(msg("{n} lesson needs attention"), msg("{n} lessons need attention"), n);
     out["course_rule"] = own_rule_text(tr, view, "course", view.course.id);
     return out;
 }

@@ -35,7 +35,7 @@ struct lessons_tab_view
 };
 
 lessons_tab_view read_lessons_tab(
-    db::transaction& tx, const gateway& app, const visitor& who, std::int64_t id)
+    db::transaction& tx, const gateway& app, const visitor& viewer, std::int64_t id)
 {
     lessons_tab_view view;
     view.table = read_lesson_table(tx, app, id);
@@ -43,7 +43,7 @@ lessons_tab_view read_lessons_tab(
     view.provider = provider_health_of(tx, id);
     view.unenrolled = count_former_students(tx, std::vector{id})[id];
     view.last_probe = probe_status_of(tx, id);
-    view.steps = load_setup_checklists(tx, {id}, who.user_id);
+    view.steps = load_setup_checklists(tx, {id}, viewer.user_id);
     view.subscription = subscription_status_of(tx, id);
     view.dependents = list_subscription_dependents(tx, id);
     return view;
@@ -52,7 +52,7 @@ lessons_tab_view read_lessons_tab(
 std::string missing_subscription_text(const page_translator& tr, const std::string& code)
 {
     return tr.text(
-        say("Subscription {code} no longer exists in Boomstream, so the videos in it do not play."),
+        msg("Subscription {code} no longer exists in Boomstream, so the videos in it do not play."),
         {{"code", code}});
 }
 
@@ -62,13 +62,13 @@ std::string_view subscription_dependents_text(const lessons_tab_view& view, cons
         found != view.dependents.end())
     {
         if (found->has_free_lessons)
-            return say("Visitors watch free lessons through it. Keep it in Boomstream.");
+            return msg("Visitors watch free lessons through it. Keep it in Boomstream.");
         if (found->has_other_courses)
-            return say("Another course uses it. Keep it in Boomstream.");
+            return msg("Another course uses it. Keep it in Boomstream.");
         if (found->has_students)
-            return say("Students still watch videos through it. Keep it in Boomstream.");
+            return msg("Students still watch videos through it. Keep it in Boomstream.");
     }
-    return say("Not used by any lesson.");
+    return msg("Not used by any lesson.");
 }
 
 std::string subscription_usage_text(
@@ -80,43 +80,43 @@ std::string subscription_usage_text(
     if (lessons == 0)
         return tr.text(subscription_dependents_text(view, usage.code));
     if (usage.kind.empty())
-        return tr.text(say("The subscription type is unknown, so its videos cannot be unlocked."));
+        return tr.text(msg("The subscription type is unknown, so its videos cannot be unlocked."));
     if (usage.exposed_lesson_count > 0)
         return tr.plural(
-            say("One code unlocks all its videos in Boomstream ({n} lesson). Only the player on this site "
+            msg("One code unlocks all its videos in Boomstream ({n} lesson). Only the player on this site "
                 "keeps a lesson locked until it is passed."),
-            say("One code unlocks all its videos in Boomstream ({n} lessons). Only the player on this site "
+            msg("One code unlocks all its videos in Boomstream ({n} lessons). Only the player on this site "
                 "keeps a lesson locked until it is passed."),
             usage.exposed_lesson_count);
-    return tr.text(usage.kind == "single" ? say("Each student has a separate code for each video.")
-                                          : say("Used by one lesson, so its code unlocks nothing else."));
+    return tr.text(usage.kind == "single" ? msg("Each student has a separate code for each video.")
+                                          : msg("Used by one lesson, so its code unlocks nothing else."));
 }
 
 nlohmann::json subscriptions_json(const page_translator& tr, const lessons_tab_view& view)
 {
     auto out = nlohmann::json::array();
     for (const auto& usage : subscription_uses(view.table.media)) {
-        nlohmann::json one;
-        one["code"] = usage.code;
+        nlohmann::json item;
+        item["code"] = usage.code;
         const auto known =
-            usage.kind == "single" ? say("one video per code") : say("one code for all videos");
-        one["kind"] = tr.text(usage.kind.empty() ? say("type unknown") : known);
-        one["is_default"] = usage.is_default;
-        one["lessons"] = usage.lessons.empty() ? ""
-                                               : tr.plural(say("{n} lesson"), say("{n} lessons"),
-                                                     static_cast<std::int64_t>(usage.lessons.size()));
-        one["sentence"] = subscription_usage_text(tr, view, usage);
-        out.push_back(std::move(one));
+            usage.kind == "single" ? msg("one video per code") : msg("one code for all videos");
+        item["kind"] = tr.text(usage.kind.empty() ? msg("type unknown") : known);
+        item["is_default"] = usage.is_default;
+        item["lessons"] = usage.lessons.empty() ? ""
+                                                : tr.plural(msg("{n} lesson"), msg("{n} lessons"),
+                                                      static_cast<std::int64_t>(usage.lessons.size()));
+        item["sentence"] = subscription_usage_text(tr, view, usage);
+        out.push_back(std::move(item));
     }
     return out;
 }
 
 void add_course_notices(
-    nlohmann::json& data, const gateway& app, const visitor& who, const lessons_tab_view& view)
+    nlohmann::json& data, const gateway& app, const visitor& viewer, const lessons_tab_view& view)
 {
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     const auto id = view.table.course.id;
-    if (view.unenrolled > 0 && rights_of(who, right::students).can_view(id))
+    if (view.unenrolled > 0 && rights_of(viewer, right::students).can_view(id))
         data["left"] = {
             {"sentence", unenrolled_summary(tr, view.unenrolled)}, {"path", unenrolled_page_path(id)}};
     data["problems"] = connection_problems(
@@ -126,65 +126,65 @@ void add_course_notices(
     if (view.sync_health && view.sync_health->grade_book_plan)
         data["student_tokens"] = {{"plan", *view.sync_health->grade_book_plan}, {"address", app.urls.site},
             {"has_sign_in", app.urls.has_stepik_sign_in}};
-    if (!view.steps.empty() && rights_of(who, right::owner).can_edit(id))
+    if (!view.steps.empty() && rights_of(viewer, right::owner).can_edit(id))
         data["first_steps"] =
             setup_checklist_json(tr, app, view.table.course, view.steps.front(), view.sync_health);
     else if (view.subscription.needs_attention() &&
-             rights_of(who, right::course).can_view(id)) // hiding the checklist does not hide this
+             rights_of(viewer, right::course).can_view(id)) // hiding the checklist does not hide this
         data["exposed"] = subscription_summary(tr, view.subscription);
     if (data["first_steps"].is_null() && !view.last_probe.summary.is_good() &&
-        rights_of(who, right::owner).can_view(id))
+        rights_of(viewer, right::owner).can_view(id))
         data["failed_probe"] = probe_status_text(tr, view.last_probe);
 }
 
-std::string_view lessons_tab_message(const std::string& done)
+std::string_view lessons_tab_message(const std::string& outcome)
 {
-    if (done == "videos")
-        return say("Videos saved.");
-    if (done == "resumed")
-        return say("Course resumed. Lessons that were passed in the meantime will unlock.");
-    if (done == "dates")
-        return say("Dates saved.");
-    if (done == "rule")
-        return say("Rule saved.");
-    return done.starts_with("connected") ? say("API keys saved.") : say("Saved.");
+    if (outcome == "videos")
+        return msg("Videos saved.");
+    if (outcome == "resumed")
+        return msg("Course resumed. Lessons that were passed in the meantime will unlock.");
+    if (outcome == "dates")
+        return msg("Dates saved.");
+    if (outcome == "rule")
+        return msg("Rule saved.");
+    return outcome.starts_with("connected") ? msg("API keys saved.") : msg("Saved.");
 }
 
 } // namespace
 
 async::task<http::response> render_lessons_tab(
-    gateway& app, http::request& request, const visitor& who, std::string error)
+    gateway& app, http::request& request, const visitor& viewer, std::string error)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     query_reader query(request);
-    const lesson_table_query shown{query.id("lesson").value_or(0), query.text("show") == "problems"};
+    const lesson_table_query table_query{query.id("lesson").value_or(0), query.text("show") == "problems"};
     const auto view =
-        co_await app.db.snapshot([&](db::transaction& tx) { return read_lessons_tab(tx, app, who, id); });
-    const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, view.table.course, view.table.summary, "lessons", who);
+        co_await app.db.snapshot([&](db::transaction& tx) { return read_lessons_tab(tx, app, viewer, id); });
+    const page_translator tr(app.pages, viewer);
+    auto data = course_header_json(app, view.table.course, view.table.summary, "lessons", viewer);
     data["wrong"] = error;
     if (const auto done = query.text("done")) {
         data["done"] = tr.text(lessons_tab_message(*done));
         if (*done == "connected_noted")
             data["note"] = tr.text(problem_message(credential_problem::learners_not_visible));
     }
-    add_course_notices(data, app, who, view);
+    add_course_notices(data, app, viewer, view);
     if (!view.table.media.structure.empty())
-        data["lesson_table"] = lesson_table_json(tr, view.table, shown);
-    data["live_path"] = shown.path_in(id);
+        data["lesson_table"] = lesson_table_json(tr, view.table, table_query);
+    data["live_path"] = table_query.path_in(id);
     data["site_url"] = app.urls.site;
     data["has_api_key"] = view.table.api_key.has_value();
-    data["may_make_free"] = rights_of(who, right::free_access).can_edit(id);
+    data["may_make_free"] = rights_of(viewer, right::free_access).can_edit(id);
     data["subscriptions"] = subscriptions_json(tr, view);
     data["has_subscriptions"] = !data["subscriptions"].empty();
     co_return render_admin_page(
-        app, who, courses_path, "admin_course", std::move(data), error.empty() ? 200 : 422);
+        app, viewer, courses_path, "admin_course", std::move(data), error.empty() ? 200 : 422);
 }
 
-async::task<http::response> lessons_tab_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> lessons_tab_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    return render_lessons_tab(app, request, who, "");
+    return render_lessons_tab(app, request, viewer, "");
 }
 
 } // namespace coursegate::web_gateway

@@ -7,10 +7,10 @@ namespace coursegate::web_gateway {
 
 // GET /admin/courses/{course_id}. ?lesson=N shows the page with that lesson, and ?show=problems only the lessons that
 // need attention.
-async::task<http::response> lessons_tab_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> lessons_tab_page(gateway& app, http::request& request, const visitor& viewer);
 
 // `error` says why a button in the table has failed, and may be empty.
 async::task<http::response> render_lessons_tab(
-    gateway& app, http::request& request, const visitor& who, std::string error);
+    gateway& app, http::request& request, const visitor& viewer, std::string error);
 
 } // namespace coursegate::web_gateway

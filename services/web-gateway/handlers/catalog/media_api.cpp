@@ -92,7 +92,7 @@ struct media_rows_input
 {
     std::vector<media_part> rows{};
     bool dry_run = false;
-    std::optional<std::string> why{};
+    std::optional<std::string> reason{};
 };
 
 media_rows_input parse_media_rows(const http::request& request)
@@ -102,7 +102,7 @@ media_rows_input parse_media_rows(const http::request& request)
     for (auto& row : body.objects("rows", max_media_rows))
         out.rows.push_back(parse_media_part(row, {}));
     out.dry_run = body.optional_flag("dry_run").value_or(false);
-    out.why = body.optional_reason();
+    out.reason = body.optional_reason();
     body.reject_unread_fields();
     return out;
 }
@@ -131,7 +131,7 @@ async::task<http::response> put_media_rows(gateway& app, api_call& call, bool wh
     const auto sent = co_await app.user_limits.parse_body(call.request, read);
     const auto& rows = sent.rows;
     const auto dry_run = sent.dry_run;
-    call.by.why = sent.why;
+    call.by.reason = sent.reason;
     const std::function will_be_saved = [&](const media_catalog& media) {
         require_etag_match(call.request, media_map_json(media));
         return !dry_run && !plan_media_changes(media, rows, {}, whole_course).first_refused();
@@ -179,7 +179,7 @@ async::task<http::response> put_lesson_media_route(gateway& app, api_call& call)
     for (auto& row : body.objects("parts", max_parts_per_request))
         parts.push_back(parse_media_part(row, lesson_id));
     const bool removes_previous = body.optional_flag("remove_previous").value_or(false);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     const std::function will_be_saved = [&](const media_catalog& media) {
         return !plan_media_changes(media, parts, lesson_id).first_refused();
@@ -234,7 +234,7 @@ async::task<http::response> put_subscription_route(gateway& app, api_call& call)
     const auto code = validate_subscription_code(call.request.path_parameters.at("code"), "code");
     body_reader body(call.request);
     const auto kind = validate_subscription_type(body.text("kind"), "kind");
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
 
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {

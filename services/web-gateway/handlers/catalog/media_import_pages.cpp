@@ -72,7 +72,7 @@ input::error_message add_rows_error(
         return row_error_message(error);
     const auto title = lesson_title(lessons_by_id(media), holder->lesson_id);
     input::error_message out;
-    out.text = say("Video {video} is already attached to the lesson “{lesson}”. Remove it from that lesson "
+    out.text = msg("Video {video} is already attached to the lesson “{lesson}”. Remove it from that lesson "
                    "first.");
     out.values = {
         {"video", holder->boom_media}, {"lesson", title.empty() ? std::to_string(holder->lesson_id) : title}};
@@ -144,9 +144,9 @@ nlohmann::json exposure_warnings(const page_translator& tr, const media_view& vi
     for (const auto& usage : subscriptions_exposed_by(media, import_plan.plan))
         out.push_back({{"sentence",
             tr.plural(
-                say("{n} lesson will share the subscription {code}: anyone who passes one can also watch the "
+                msg("{n} lesson will share the subscription {code}: anyone who passes one can also watch the "
                     "others in Boomstream."),
-                say("{n} lessons will share the subscription {code}: anyone who passes one can also watch the "
+                msg("{n} lessons will share the subscription {code}: anyone who passes one can also watch the "
                     "others in Boomstream."),
                 usage.exposed_lesson_count, {{"code", usage.code}})}});
     return out;
@@ -157,12 +157,12 @@ std::string unused_columns_text(const page_translator& tr, const media_table& ta
     std::string unused;
     for (const auto& column : table.unused)
         unused += (unused.empty() ? "" : ", ") + column;
-    return unused.empty() ? unused : tr.text(say("Ignored columns: {columns}."), {{"columns", unused}});
+    return unused.empty() ? unused : tr.text(msg("Ignored columns: {columns}."), {{"columns", unused}});
 }
 
 // Sorts the changes in course order. A long list is collapsed, unless a change needs attention.
 void sort_changes(
-    nlohmann::json& data, const page_translator& tr, const media_catalog& media, bool takes_away)
+    nlohmann::json& data, const page_translator& tr, const media_catalog& media, bool removes_videos)
 {
     constexpr std::size_t max_expanded = 10;
     auto& changes = data["changes"].get_ref<nlohmann::json::array_t&>();
@@ -181,44 +181,44 @@ void sort_changes(
         std::ranges::all_of(changes, [](const nlohmann::json& c) { return c.at("before") == ""; });
     const bool has_errors =
         std::ranges::any_of(changes, [](const nlohmann::json& c) { return !c.value("fault", "").empty(); });
-    data["is_unfolded"] = takes_away || has_errors || changes.size() <= max_expanded;
+    data["is_unfolded"] = removes_videos || has_errors || changes.size() <= max_expanded;
     data["change_count"] =
-        only_adds ? tr.plural(say("{n} video will be added"), say("{n} videos will be added"), count)
-                  : tr.plural(say("{n} video will be updated"), say("{n} videos will be updated"), count);
+        only_adds ? tr.plural(msg("{n} video will be added"), msg("{n} videos will be added"), count)
+                  : tr.plural(msg("{n} video will be updated"), msg("{n} videos will be updated"), count);
 }
 
 void add_row_counts(nlohmann::json& data, const page_translator& tr, int unchanged)
 {
     data["has_bad"] = !data["bad"].empty();
-    data["bad_count"] = tr.plural(say("{n} row cannot be saved."), say("{n} rows cannot be saved."),
+    data["bad_count"] = tr.plural(msg("{n} row cannot be saved."), msg("{n} rows cannot be saved."),
         static_cast<int>(data["bad"].size()));
     data["has_changes"] = !data["changes"].empty();
     if (unchanged > 0)
         data["unchanged"] =
-            tr.plural(say("{n} row is unchanged."), say("{n} rows are unchanged."), unchanged);
+            tr.plural(msg("{n} row is unchanged."), msg("{n} rows are unchanged."), unchanged);
 }
 
 void add_student_counts(nlohmann::json& data, const page_translator& tr, const media_import_plan& import_plan)
 {
     if (import_plan.students_losing > 0)
-        data["losing"] = tr.plural(say("Removing takes a video from {n} student at once."),
-            say("Removing takes a video from {n} students at once."), import_plan.students_losing);
+        data["losing"] = tr.plural(msg("Removing takes a video from {n} student at once."),
+            msg("Removing takes a video from {n} students at once."), import_plan.students_losing);
     if (import_plan.students_switching > 0)
-        data["switching"] = tr.plural(say("{n} student will get another video in place of the current one."),
-            say("{n} students will get another video in place of the current one."),
+        data["switching"] = tr.plural(msg("{n} student will get another video in place of the current one."),
+            msg("{n} students will get another video in place of the current one."),
             import_plan.students_switching);
 }
 
-http::response render_media_diff(gateway& app, const visitor& who, const media_view& view,
+http::response render_media_diff(gateway& app, const visitor& viewer, const media_view& view,
     const std::string& text, const media_table& table, const media_import_plan& preview,
     const subscription_lookup& at_boomstream, const unlisted_videos& unlisted)
 {
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     const auto lessons = lessons_by_id(view.media);
     std::map<std::pair<std::int64_t, int>, const media_part*> before;
     for (const auto& m : view.media.existing)
         before.emplace(std::pair(m.lesson_id, m.part), &m);
-    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["media_path"] = path_of_media(view.course.id);
     data["table"] = text;
     data["mark"] = media_fingerprint(view.media);
@@ -227,61 +227,61 @@ http::response render_media_diff(gateway& app, const visitor& who, const media_v
     data["changes"] = nlohmann::json::array();
     int unchanged = 0;
     std::set<std::string_view> adding_effects;
-    std::set<std::pair<std::int64_t, int>> named;
+    std::set<std::pair<std::int64_t, int>> listed_parts;
     for (std::size_t i = 0; i < table.rows.size(); ++i) {
         const auto& video = table.rows[i];
-        nlohmann::json one;
-        one["line"] = table.lines[i];
+        nlohmann::json item;
+        item["line"] = table.lines[i];
         if (!preview.errors[i].empty()) {
-            one["sentence"] = translate_error(app.pages, who.language, preview.errors[i]);
+            item["sentence"] = translate_error(app.pages, viewer.language, preview.errors[i]);
             if (table.errors[i].empty()) {
-                one["lesson_id"] = video.lesson_id;
-                one["code"] = video.boom_media;
+                item["lesson_id"] = video.lesson_id;
+                item["code"] = video.boom_media;
             }
-            data["bad"].push_back(std::move(one));
+            data["bad"].push_back(std::move(item));
             continue;
         }
-        named.emplace(video.lesson_id, video.part);
+        listed_parts.emplace(video.lesson_id, video.part);
         if (preview.outcomes[i] == media_outcome::unchanged) {
             ++unchanged;
             continue;
         }
-        one["lesson_id"] = video.lesson_id;
-        one["lesson_title"] = lesson_title(lessons, video.lesson_id);
-        one["part"] = video.part;
+        item["lesson_id"] = video.lesson_id;
+        item["lesson_title"] = lesson_title(lessons, video.lesson_id);
+        item["part"] = video.part;
         const auto old = before.find({video.lesson_id, video.part});
-        one["before"] =
+        item["before"] =
             old == before.end() ? std::string() : format_video(view, at_boomstream, *old->second, video);
-        one["after"] = format_video(view, at_boomstream, video, old == before.end() ? video : *old->second);
-        one["outcome"] = tr.text(old == before.end() ? say("added") : say("changed"));
+        item["after"] = format_video(view, at_boomstream, video, old == before.end() ? video : *old->second);
+        item["outcome"] = tr.text(old == before.end() ? msg("added") : msg("changed"));
         auto error = at_boomstream.video_problem(view.media, video);
         if (unlisted.addable.contains(video.boom_media)) {
             if (subscription_of(view.media, video))
-                error = say("Saving adds this video to the subscription.");
+                error = msg("Saving adds this video to the subscription.");
             adding_effects.insert(effect_of_adding(view.media, subscription_of(view.media, video)));
         }
-        one["fault"] = error.empty() ? std::string() : tr.text(error);
-        data["changes"].push_back(std::move(one));
+        item["fault"] = error.empty() ? std::string() : tr.text(error);
+        data["changes"].push_back(std::move(item));
     }
-    int gone = 0;
+    int removed_count = 0;
     if (preview.may_save) // with a bad row it is not yet clear what should be removed
         for (const auto& video : view.media.existing) {
-            if (named.contains({video.lesson_id, video.part}))
+            if (listed_parts.contains({video.lesson_id, video.part}))
                 continue;
-            ++gone;
+            ++removed_count;
             data["changes"].push_back(
                 {{"lesson_id", video.lesson_id}, {"lesson_title", lesson_title(lessons, video.lesson_id)},
                     {"part", video.part}, {"before", format_video(view, at_boomstream, video, video)},
-                    {"outcome", tr.text(say("removed"))}});
+                    {"outcome", tr.text(msg("removed"))}});
         }
-    sort_changes(data, tr, view.media, gone > 0);
-    data["takes_away"] = gone > 0;
-    data["gone"] = tr.plural(say("{n} course video is missing from the table."),
-        say("{n} course videos are missing from the table."), gone);
-    data["may_add"] = preview.may_add && gone > 0;
+    sort_changes(data, tr, view.media, removed_count > 0);
+    data["takes_away"] = removed_count > 0;
+    data["gone"] = tr.plural(msg("{n} course video is missing from the table."),
+        msg("{n} course videos are missing from the table."), removed_count);
+    data["may_add"] = preview.may_add && removed_count > 0;
     data["not_added"] = preview.add_error.empty()
                             ? std::string()
-                            : translate_error(app.pages, who.language, preview.add_error);
+                            : translate_error(app.pages, viewer.language, preview.add_error);
     data["exposing"] = exposure_warnings(tr, view, preview, at_boomstream);
     for (const auto effect : adding_effects)
         data["exposing"].push_back({{"sentence", tr.text(effect)}});
@@ -292,7 +292,7 @@ http::response render_media_diff(gateway& app, const visitor& who, const media_v
     data["may_save"] = preview.may_save && !preview.plan.changed_lessons.empty();
     data["nothing_to_do"] = preview.may_save && preview.plan.changed_lessons.empty();
     return render_admin_page(
-        app, who, courses_path, "media_change", std::move(data), preview.may_save ? 200 : 422);
+        app, viewer, courses_path, "media_change", std::move(data), preview.may_save ? 200 : 422);
 }
 
 // Pasted, or a file.
@@ -347,16 +347,16 @@ async::task<void> add_previewed_videos(gateway& app, std::int64_t course_id, con
 }
 
 async::task<http::response> preview_media_changes(
-    gateway& app, const visitor& who, std::int64_t course_id, std::string text)
+    gateway& app, const visitor& viewer, std::int64_t course_id, std::string text)
 {
     media_view view;
     media_table table;
-    input::error_message wrong;
+    input::error_message error_text;
     // Parse the table on a database thread: a long table would block the event loop.
     co_await app.db.snapshot([&](db::transaction& tx) {
         view = read_media_view(tx, app, course_id);
         if (view.media.structure.empty()) {
-            wrong.text = say(
+            error_text.text = msg(
                 "The lessons of this course have not been synced from Stepik yet. Try again in a minute.");
             return;
         }
@@ -364,11 +364,12 @@ async::task<http::response> preview_media_changes(
             table = read_media_table(text, view.media);
         }
         catch (const input::table_error& error) {
-            wrong = error.message();
+            error_text = error.message();
         }
     });
-    if (!wrong.empty())
-        co_return render_media_import(app, who, view, text, translate_error(app.pages, who.language, wrong));
+    if (!error_text.empty())
+        co_return render_media_import(
+            app, viewer, view, text, translate_error(app.pages, viewer.language, error_text));
     auto plan = [&] { return plan_media_import(view.media, table); };
     auto import_plan = co_await app.user_limits.offload_if_large(text.size(), plan);
     const auto unlisted = co_await find_unlisted_videos(app, view, import_plan.plan.to_write);
@@ -390,30 +391,30 @@ async::task<http::response> preview_media_changes(
                 at_boomstream.subscriptions.at(listed.code).kind = listed.type;
     }
     auto show = [&] {
-        return render_media_diff(app, who, view, text, table, import_plan, at_boomstream, unlisted);
+        return render_media_diff(app, viewer, view, text, table, import_plan, at_boomstream, unlisted);
     };
     co_return co_await app.user_limits.offload_if_large(text.size(), show);
 }
 
 // The preview only reads. Saving is one transaction under the course's lock. A crash before COMMIT changes
 // nothing; after COMMIT the map is stored and lesson_media_changed is in the outbox.
-async::task<http::response> media_import_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> media_import_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
-    const page_translator tr(app.pages, who);
+    require_can_edit(viewer, id);
+    const page_translator tr(app.pages, viewer);
     media_table_input sent;
-    std::string wrong;
+    std::string error_text;
     try {
         auto read = [&] { return parse_media_form(request); };
         sent = co_await app.user_limits.parse_body(request, read);
     }
     catch (const input::table_error& error) {
-        wrong = translate_error(app.pages, who.language, error.message());
+        error_text = translate_error(app.pages, viewer.language, error.message());
     }
     if (sent.step == "save" || sent.step == "add") {
-        const bool is_whole = sent.step == "save";
-        const auto by = who.as_actor(request);
+        const bool replaces_all = sent.step == "save";
+        const auto by = viewer.as_actor(request);
         auto body = [&](db::transaction& tx) {
             const auto course = require_course(tx, id, "course");
             lock_course(tx, id);
@@ -422,7 +423,7 @@ async::task<http::response> media_import_form(gateway& app, http::request& reque
                 return save_outcome::conflict;
             const auto p = plan_media_import(media, read_media_table(sent.text, media));
             if (!p.may_save ||
-                put_media(tx, by, course, p.valid_rows, std::nullopt, false, is_whole).first_refused())
+                put_media(tx, by, course, p.valid_rows, std::nullopt, false, replaces_all).first_refused())
                 return save_outcome::not_savable;
             return save_outcome::done;
         };
@@ -437,25 +438,25 @@ async::task<http::response> media_import_form(gateway& app, http::request& reque
         if (outcome == save_outcome::done)
             co_return http::response::redirect(path_of_course(id) + "?done=videos");
         if (outcome == save_outcome::conflict)
-            wrong = tr.text(say("Someone else has edited the course videos. Review the changes again."));
+            error_text = tr.text(msg("Someone else has edited the course videos. Review the changes again."));
     }
-    if (wrong.empty())
-        co_return co_await preview_media_changes(app, who, id, sent.text);
+    if (error_text.empty())
+        co_return co_await preview_media_changes(app, viewer, id, sent.text);
     const auto v =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
-    co_return render_media_import(app, who, v, sent.text, wrong);
+    co_return render_media_import(app, viewer, v, sent.text, error_text);
 }
 
-async::task<http::response> media_csv(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> media_csv(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     const csv_writer csv(tr.language());
-    auto out = csv.format_row({tr.text(say("Lesson")), tr.text(say("Stepik lesson ID")), tr.text(say("Part")),
-        tr.text(say("Video code")), tr.text(say("Subscription")), tr.text(say("Video title"))});
+    auto out = csv.format_row({tr.text(msg("Lesson")), tr.text(msg("Stepik lesson ID")), tr.text(msg("Part")),
+        tr.text(msg("Video code")), tr.text(msg("Subscription")), tr.text(msg("Video title"))});
     std::map<std::int64_t, std::vector<media_part>> parts;
     for (const auto& m : view.media.existing)
         parts[m.lesson_id].push_back(m);
@@ -472,7 +473,7 @@ async::task<http::response> media_csv(gateway& app, http::request& request, cons
             add(lesson.id, lesson.title);
     while (!parts.empty()) // videos of unknown lessons: an upload removes what the file does not name
         add(parts.begin()->first, "");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         audit_download(tx, by, "media.download", "course/" + std::to_string(id), {{"table", "videos"}});
     });
@@ -490,13 +491,13 @@ async::task<http::response> list_project_videos_route(gateway& app, api_call& ca
     nlohmann::json out;
     out["subscriptions"] = nlohmann::json::array();
     for (const auto& [code, view] : at_boomstream.subscriptions) {
-        nlohmann::json one;
-        one["subscription_code"] = code;
-        one["problem"] = view.error ? nlohmann::json(to_string(*view.error)) : nlohmann::json();
-        one["videos"] = nlohmann::json::array();
+        nlohmann::json item;
+        item["subscription_code"] = code;
+        item["problem"] = view.error ? nlohmann::json(to_string(*view.error)) : nlohmann::json();
+        item["videos"] = nlohmann::json::array();
         for (const auto& video : view.videos.value_or(std::vector<boomstream_video>()))
-            one["videos"].push_back({{"boom_media", video.code}, {"title", video.title}});
-        out["subscriptions"].push_back(std::move(one));
+            item["videos"].push_back({{"boom_media", video.code}, {"title", video.title}});
+        out["subscriptions"].push_back(std::move(item));
     }
     co_return http::response::json(200, out);
 }

@@ -9,12 +9,12 @@ namespace coursegate::web_gateway {
 
 // POST /admin/courses/{course_id}/media: takes a table, pasted or as a file. step=look shows the difference,
 // step=save replaces the whole map, step=add removes nothing.
-async::task<http::response> media_import_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> media_import_form(gateway& app, http::request& request, const visitor& viewer);
 // What the table would change; the page that media_import_form shows first.
 async::task<http::response> preview_media_changes(
-    gateway& app, const visitor& who, std::int64_t course_id, std::string text);
+    gateway& app, const visitor& viewer, std::int64_t course_id, std::string text);
 // GET /admin/courses/{course_id}/media/csv: every lesson, to be filled in and uploaded again
-async::task<http::response> media_csv(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> media_csv(gateway& app, http::request& request, const visitor& viewer);
 
 // ---- For API clients ----
 

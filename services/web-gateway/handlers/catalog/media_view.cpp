@@ -43,11 +43,11 @@ bool previous_video_plays(const media_view& view, const media_part& video)
     return video.awaits_replacement() && view.missing_subscriptions.empty();
 }
 
-std::string path_of_lesson_row(std::int64_t course_id, std::int64_t lesson_id, const std::string& done)
+std::string path_of_lesson_row(std::int64_t course_id, std::int64_t lesson_id, const std::string& outcome)
 {
     const auto id = std::to_string(lesson_id);
     return "/admin/courses/" + std::to_string(course_id) + "?lesson=" + id +
-           (done.empty() ? "" : "&done=" + done) + "#lesson-" + id;
+           (outcome.empty() ? "" : "&done=" + outcome) + "#lesson-" + id;
 }
 
 std::string path_of_media(std::int64_t course_id)

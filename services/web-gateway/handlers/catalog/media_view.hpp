@@ -37,7 +37,8 @@ bool previous_video_plays(const media_view& view, const media_part& video);
 
 // Where the forms about videos are sent.
 std::string path_of_media(std::int64_t course_id);
-// The lesson's row on the Lessons tab. `done` selects the message above it.
-std::string path_of_lesson_row(std::int64_t course_id, std::int64_t lesson_id, const std::string& done = {});
+// The lesson's row on the Lessons tab. `outcome` selects the message above it.
+std::string path_of_lesson_row(
+    std::int64_t course_id, std::int64_t lesson_id, const std::string& outcome = {});
 
 } // namespace coursegate::web_gateway

@@ -72,16 +72,16 @@ nlohmann::json select_option(const std::string& value, const std::string& name, 
 }
 
 void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const rules_view& view,
-    const rule_input& entered, const staff_rights& may)
+    const rule_input& entered, const staff_rights& rights)
 {
     data["place"] = entered.scope_key;
     data["where"] = scope_label(tr, view.media, entered.scope, entered.scope_id);
     data["rules"] = nlohmann::json::array();
     data["rules"].push_back(
-        select_option("default", tr.text(say("use the inherited rule")), entered.name == "default"));
+        select_option("default", tr.text(msg("use the inherited rule")), entered.name == "default"));
     for (const auto rule : courses::rule_kinds) {
         const std::string name(to_string(rule));
-        if (may.changes_all || !properties_of(rule).is_admin_only || entered.name == name)
+        if (rights.changes_all || !properties_of(rule).is_admin_only || entered.name == name)
             data["rules"].push_back(
                 select_option(name, rule_label(tr, rule, std::nullopt), entered.name == name));
     }
@@ -89,19 +89,19 @@ void add_rule_form_data(nlohmann::json& data, const page_translator& tr, const r
     data["reason"] = entered.reason;
 }
 
-http::response render_rule_form(gateway& app, const visitor& who, const rules_view& view,
-    const rule_input& entered, const std::string& wrong)
+http::response render_rule_form(gateway& app, const visitor& viewer, const rules_view& view,
+    const rule_input& entered, const std::string& error)
 {
-    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
-    data["wrong"] = wrong;
-    add_rule_form_data(data, page_translator(app.pages, who), view, entered, rights_of(who));
+    data["wrong"] = error;
+    add_rule_form_data(data, page_translator(app.pages, viewer), view, entered, rights_of(viewer));
     return render_admin_page(
-        app, who, courses_path, "course_rule", std::move(data), wrong.empty() ? 200 : 422);
+        app, viewer, courses_path, "course_rule", std::move(data), error.empty() ? 200 : 422);
 }
 
 // Call it before the rule changes, in the same transaction.
-void lock_what_rule_unlocked(
+void lock_lessons_unlocked_by_rule(
     db::transaction& tx, const actor& by, std::int64_t course_id, const rule_input& entered)
 {
     lock_course(tx, course_id);
@@ -110,38 +110,38 @@ void lock_what_rule_unlocked(
     lock_lessons(tx, by, course_id, compute_rule_impact(tx, v.course, v.media, v.rules, after, false, 0));
 }
 
-http::response render_rule_impact(gateway& app, const visitor& who, const rules_view& view,
+http::response render_rule_impact(gateway& app, const visitor& viewer, const rules_view& view,
     const rule_input& entered, const rule_impact& gains, const site::contact_links& links)
 {
-    const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    const page_translator tr(app.pages, viewer);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
     data["place"] = entered.scope_key;
     data["rule"] = entered.name;
     data["days"] = entered.days;
     data["reason"] = entered.reason;
-    const auto what = entered.rule ? rule_label(tr, entered.rule->rule, entered.rule->days)
-                                   : tr.text(say("use the inherited rule"));
-    data["change"] = tr.text(say("{where}: {rule}"),
-        {{"where", scope_label(tr, view.media, entered.scope, entered.scope_id)}, {"rule", what}});
+    const auto rule_text = entered.rule ? rule_label(tr, entered.rule->rule, entered.rule->days)
+                                        : tr.text(msg("use the inherited rule"));
+    data["change"] = tr.text(msg("{where}: {rule}"),
+        {{"where", scope_label(tr, view.media, entered.scope, entered.scope_id)}, {"rule", rule_text}});
     data["has_future_dates"] = std::ranges::any_of(
         view.media.structure, [](const lesson& listed) { return listed.not_before() > base::now(); });
-    add_lock_offer(data, tr, who, view.course.id, gains);
-    add_impact_data(data, tr, view.media, gains, links, visible_names_limit(who, view.course.id) > 0);
-    return render_admin_page(app, who, courses_path, "rule_impact", std::move(data));
+    add_lock_offer(data, tr, viewer, view.course.id, gains);
+    add_impact_data(data, tr, view.media, gains, links, visible_names_limit(viewer, view.course.id) > 0);
+    return render_admin_page(app, viewer, courses_path, "rule_impact", std::move(data));
 }
 
 std::string_view rule_error_message(const request_error& error)
 {
     if (error.field() == "rule" && error.kind() == error_kind::forbidden)
-        return say("Only an admin can unlock lessons for everyone with an account.");
+        return msg("Only an admin can unlock lessons for everyone with an account.");
     if (error.field() == "days")
-        return say("Enter the number of days, from 0 to 3650.");
+        return msg("Enter the number of days, from 0 to 3650.");
     if (error.slug() == slug::rule_not_found)
-        return say("There is no custom rule to remove.");
+        return msg("There is no custom rule to remove.");
     if (error.slug() == slug::structure_unknown)
-        return say("The lessons of this course have not been synced from Stepik yet. Try again in a minute.");
-    return say("This module or lesson was not found in the course.");
+        return msg("The lessons of this course have not been synced from Stepik yet. Try again in a minute.");
+    return msg("This module or lesson was not found in the course.");
 }
 
 } // namespace
@@ -149,14 +149,14 @@ std::string_view rule_error_message(const request_error& error)
 std::string rule_label(const page_translator& tr, courses::rule_kind rule, const std::optional<int>& days)
 {
     if (rule == courses::rule_kind::after_days && days)
-        return tr.plural(say("{n} day after enrollment"), say("{n} days after enrollment"), *days);
+        return tr.plural(msg("{n} day after enrollment"), msg("{n} days after enrollment"), *days);
     return tr.text(properties_of(rule).label);
 }
 
-async::task<http::response> rules_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> rules_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     const auto view = co_await app.db.snapshot([&](db::transaction& tx) { return load_rules_view(tx, id); });
     rule_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
     current.name = current.scope == "course" ? "on_pass" : "default";
@@ -165,55 +165,55 @@ async::task<http::response> rules_page(gateway& app, http::request& request, con
             current.name = to_string(rule.rule);
             current.days = rule.days ? std::to_string(*rule.days) : "";
         }
-    co_return render_rule_form(app, who, view, current, "");
+    co_return render_rule_form(app, viewer, view, current, "");
 }
 
 // The preview only reads. Saving is one transaction. A crash before COMMIT changes nothing; after COMMIT the
 // rule is stored and its event is in the outbox.
-async::task<http::response> rule_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> rule_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request);
     const bool saves = submitted.text("step") == "save";
-    const bool locks = read_lock_option(submitted, who, id);
+    const bool locks = read_lock_option(submitted, viewer, id);
     rule_input entered{parse_rule_scope(submitted.text("place"), id)};
     entered.reason = submitted.text_or("reason", "");
     entered.name = submitted.text("rule");
     entered.days = submitted.text("days");
-    std::optional<request_error> wrong;
+    std::optional<request_error> rejection;
     try {
         validate_rule_input(entered, id);
         if (saves && entered.rule)
-            require_rule_permission(rights_of(who), entered.rule->rule);
+            require_rule_permission(rights_of(viewer), entered.rule->rule);
     }
     catch (const request_error& error) {
-        wrong = error;
+        rejection = error;
     }
     submitted.reject_unread_fields();
     auto load = [&](db::transaction& tx) { return load_rules_view(tx, id); };
-    if (!wrong && !saves) {
-        const bool sees_everybody = rights_of(who).sees_all;
+    if (!rejection && !saves) {
+        const bool sees_everybody = rights_of(viewer).sees_all;
         rules_view view;
         rule_impact gains;
         site::contact_links links;
         co_await app.db.snapshot([&](db::transaction& tx) {
             view = load_rules_view(tx, id);
             const auto after = replace_rule(view.rules, entered.scope, entered.scope_id, entered.rule);
-            gains = compute_rule_impact(
-                tx, view.course, view.media, view.rules, after, sees_everybody, visible_names_limit(who, id));
-            links = {tx, who, gains.people, &affected_person::user_id};
+            gains = compute_rule_impact(tx, view.course, view.media, view.rules, after, sees_everybody,
+                visible_names_limit(viewer, id));
+            links = {tx, viewer, gains.people, &affected_person::user_id};
         });
-        co_return render_rule_impact(app, who, view, entered, gains, links);
+        co_return render_rule_impact(app, viewer, view, entered, gains, links);
     }
-    if (!wrong) {
-        auto by = who.as_actor(request);
+    if (!rejection) {
+        auto by = viewer.as_actor(request);
         if (!entered.reason.empty())
-            by.why = entered.reason;
+            by.reason = entered.reason;
         auto body = [&](db::transaction& tx) {
             const auto course = require_course(tx, id, "course");
             if (locks)
-                lock_what_rule_unlocked(tx, by, id, entered);
+                lock_lessons_unlocked_by_rule(tx, by, id, entered);
             if (entered.rule)
                 put_rule(tx, by, course, *entered.rule);
             else
@@ -223,15 +223,15 @@ async::task<http::response> rule_form(gateway& app, http::request& request, cons
             co_await app.db.transact(body);
         }
         catch (const request_error& error) {
-            wrong = error;
+            rejection = error;
         }
     }
     const auto view = co_await app.db.snapshot(load);
-    if (!wrong)
+    if (!rejection)
         co_return http::response::redirect(path_of_rule_scope(view.course.id, view.media, entered, "rule"));
-    who.refused_field = wrong->field();
-    const auto sentence = page_translator(app.pages, who).text(rule_error_message(*wrong));
-    co_return render_rule_form(app, who, view, entered, sentence);
+    viewer.refused_field = rejection->field();
+    const auto sentence = page_translator(app.pages, viewer).text(rule_error_message(*rejection));
+    co_return render_rule_form(app, viewer, view, entered, sentence);
 }
 
 async::task<http::response> rule_impact_route(gateway& app, api_call& call)
@@ -246,15 +246,15 @@ async::task<http::response> rule_impact_route(gateway& app, api_call& call)
         days = validate_number(*text, "days", 0, 3650);
     query.reject_unread_fields();
     require_can_edit(call.staff.rights, id, "course_id"); // the response names people
-    const auto of = validate_scope(id, scope, scope_id);
+    const auto validated_id = validate_scope(id, scope, scope_id);
     const auto rule = name ? std::optional(validate_rule(id, scope, scope_id, *name, days)) : std::nullopt;
     site::contact_links links;
     const auto gains = co_await app.db.snapshot([&](db::transaction& tx) {
         const auto v = load_rules_view(tx, id);
-        auto impact =
-            compute_rule_impact(tx, v.course, v.media, v.rules, replace_rule(v.rules, scope, of, rule),
-                call.staff.rights.sees_all, visible_names_limit(call.who, id));
-        links = {tx, call.who, impact.people, &affected_person::user_id};
+        auto impact = compute_rule_impact(tx, v.course, v.media, v.rules,
+            replace_rule(v.rules, scope, validated_id, rule), call.staff.rights.sees_all,
+            visible_names_limit(call.viewer, id));
+        links = {tx, call.viewer, impact.people, &affected_person::user_id};
         return impact;
     });
     co_return http::response::json(200, impact_json(gains, links));

@@ -15,9 +15,9 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/courses/{course_id}/rules?place=lesson:501: the form for one lesson, one module or, by default, the course
-async::task<http::response> rules_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> rules_page(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/courses/{course_id}/rules: step=look shows who would gain, step=save saves
-async::task<http::response> rule_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> rule_form(gateway& app, http::request& request, const visitor& viewer);
 
 // A short label for a rule: "when the lesson is passed".
 std::string rule_label(const page_translator& tr, courses::rule_kind rule, const std::optional<int>& days);

@@ -18,7 +18,7 @@ async::task<http::response> put_rule_route(gateway& app, api_call& call)
     const auto scope_id = body.optional_integer("scope_id");
     const auto name = body.text("rule");
     const auto days = body.optional_integer("days");
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     const auto rule = validate_rule(course_id, scope, scope_id, name, days);
     require_rule_permission(call.staff.rights, validate_rule_kind(name));
@@ -43,7 +43,7 @@ async::task<http::response> remove_rule_route(gateway& app, api_call& call)
         scope = body.text("scope");
     if (const auto id = body.optional_integer("scope_id"))
         scope_id = id;
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     const auto id = validate_scope(course_id, *scope, scope_id);
 

@@ -33,9 +33,9 @@ checklist_step connection_step(const page_translator& tr, const course& course,
     const auto keys_path = "/admin/courses/connect?course=" + std::to_string(course.id);
     if (reading && reading->token_state != stepik_token_state::ok &&
         reading->token_state != stepik_token_state::unknown)
-        return {tr.text(say("Stepik rejected the API keys")), keys_path, say("Check API keys")};
+        return {tr.text(msg("Stepik rejected the API keys")), keys_path, msg("Check API keys")};
     if (!course.has_boomstream_key)
-        return {tr.text(say("The Boomstream API key is missing")), keys_path, say("Add API key")};
+        return {tr.text(msg("The Boomstream API key is missing")), keys_path, msg("Add API key")};
     checklist_step out{
         probe_status_text(tr, test), "/admin/courses/" + std::to_string(course.id) + "/probe", {}};
     if (test.is_running)
@@ -43,9 +43,9 @@ checklist_step connection_step(const page_translator& tr, const course& course,
     out.is_critical = !test.summary.is_good();
     out.is_done = test.summary.is_passed() || (test.awaits_videos && !out.is_critical);
     out.is_begun = !out.is_critical; // an untested connection holds up no other step
-    out.action = say("Run test");
+    out.action = msg("Run test");
     out.consent = tr.text(
-        say("The test creates two temporary subscriptions in Boomstream, with two of your videos and a "
+        msg("The test creates two temporary subscriptions in Boomstream, with two of your videos and a "
             "few test buyers, and then deletes them."));
     return out;
 }
@@ -56,14 +56,14 @@ checklist_step videos_checklist_step(
     checklist_step out;
     out.path = path + "/media/select";
     if (checklist.lessons == 0) {
-        out.sentence = tr.text(say("Videos: syncing lessons from Stepik…"));
+        out.sentence = tr.text(msg("Videos: syncing lessons from Stepik…"));
         return out;
     }
-    out.sentence = tr.text(say("Videos: added to {n} of {all} lessons"),
+    out.sentence = tr.text(msg("Videos: added to {n} of {all} lessons"),
         {{"n", tr.number(checklist.with_video)}, {"all", tr.number(checklist.lessons)}});
     out.is_done = checklist.with_video == checklist.lessons;
     out.is_begun = checklist.with_video > 0;
-    out.action = say("Select videos");
+    out.action = msg("Select videos");
     return out;
 }
 
@@ -74,8 +74,8 @@ checklist_step subscription_checklist_step(
     out.path = path + "/settings#subscription";
     out.sentence = subscription_summary(tr, status);
     out.is_critical = true;
-    out.action = status.subscriptions_of_unknown_kind.empty() ? say("Set up subscription")
-                                                              : say("Select subscription type");
+    out.action = status.subscriptions_of_unknown_kind.empty() ? msg("Set up subscription")
+                                                              : msg("Select subscription type");
     return out;
 }
 
@@ -83,9 +83,9 @@ checklist_step subscription_checklist_step(
 checklist_step links_checklist_step(
     const page_translator& tr, const std::string& path, const setup_checklist& checklist)
 {
-    checklist_step out{tr.text(say("Put the links into your lessons")), path + "#lessons", say("Show links"),
+    checklist_step out{tr.text(msg("Put the links into your lessons")), path + "#lessons", msg("Show links"),
         checklist.has_used_link};
-    out.hint = tr.text(say(
+    out.hint = tr.text(msg(
         "With a link in the Stepik lesson, a video unlocks in seconds. This step is done when a student opens one."));
     return out;
 }
@@ -99,11 +99,11 @@ checklist_step students_checklist_step(const page_translator& tr, const setup_ch
     checklist_step out;
     out.path = "/admin/students/import";
     out.sentence = checklist.students == 0
-                       ? tr.text(say("Students: none enrolled on Stepik yet"))
-                       : tr.text(say("Students: {n} of {all} can sign in"),
+                       ? tr.text(msg("Students: none enrolled on Stepik yet"))
+                       : tr.text(msg("Students: {n} of {all} can sign in"),
                              {{"n", counted(checklist.with_account)}, {"all", counted(checklist.students)}});
     out.is_done = checklist.with_account > 0;
-    out.action = say("Invite students");
+    out.action = msg("Invite students");
     return out;
 }
 
@@ -114,9 +114,9 @@ checklist_step connected_students_step(
     checklist_step out;
     out.path = path + "#student-tokens";
     out.sentence = has_sign_in
-                       ? tr.text(say("Students who have connected Stepik: {n}"), {{"n", tr.number(students)}})
-                       : tr.text(say("This course requires sign-in with Stepik, which is not set up"));
-    out.action = has_sign_in ? say("Invite students") : say("View setup instructions");
+                       ? tr.text(msg("Students who have connected Stepik: {n}"), {{"n", tr.number(students)}})
+                       : tr.text(msg("This course requires sign-in with Stepik, which is not set up"));
+    out.action = has_sign_in ? msg("Invite students") : msg("View setup instructions");
     out.is_done = has_sign_in && students > 0;
     out.is_critical = !has_sign_in;
     return out;
@@ -133,18 +133,18 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& ap
     all.push_back(videos_checklist_step(tr, path, steps));
     if (steps.subscription.needs_attention())
         all.push_back(subscription_checklist_step(tr, path, steps.subscription));
-    all.push_back({tr.text(say("A video unlocks when its lesson is passed")), path + "/rules", {}, true});
+    all.push_back({tr.text(msg("A video unlocks when its lesson is passed")), path + "/rules", {}, true});
     if (steps.lacks_school_name)
-        all.push_back({tr.text(say("Students see “Coursegate” instead of the name of your school")),
-            "/admin/school", say("Set school name")});
+        all.push_back({tr.text(msg("Students see “Coursegate” instead of the name of your school")),
+            "/admin/school", msg("Set school name")});
     if (reading && reading->grade_book_plan)
         all.push_back(connected_students_step(tr, path, steps.students, app.urls.has_stepik_sign_in));
     else if (!app.urls.has_stepik_sign_in)
         all.push_back(students_checklist_step(tr, steps));
     all.push_back(links_checklist_step(tr, path, steps));
     if (!app.urls.telegram_bot.empty())
-        all.push_back({tr.text(say("The bot notifies you when someone needs help")), "/profile/identities",
-            say("Link Telegram"), steps.has_telegram});
+        all.push_back({tr.text(msg("The bot notifies you when someone needs help")), "/profile/identities",
+            msg("Link Telegram"), steps.has_telegram});
 
     const auto left =
         std::count_if(all.begin(), all.end(), [](const checklist_step& s) { return !s.is_done; });
@@ -160,29 +160,30 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& ap
     out["steps_of"] = course.name();
     out["has_critical_step"] = std::ranges::any_of(all, &checklist_step::is_critical);
     out["course_path"] = path;
-    out["steps_left"] = tr.plural(say("{n} step to go"), say("{n} steps to go"), left);
+    out["steps_left"] = tr.plural(msg("{n} step to go"), msg("{n} steps to go"), left);
     out["steps"] = nlohmann::json::array();
     for (auto step = all.begin(); step != all.end(); ++step) {
-        nlohmann::json one;
-        one["sentence"] = step->sentence;
-        one["path"] = step->path;
-        one["is_done"] = step->is_done;
-        one["is_grave"] = step->is_critical;
+        nlohmann::json item;
+        item["sentence"] = step->sentence;
+        item["path"] = step->path;
+        item["is_done"] = step->is_done;
+        item["is_grave"] = step->is_critical;
         if (waits(*step))
-            one["action"] = {{"words", tr.text(step->action)}, {"is_next", step == next},
+            item["action"] = {{"words", tr.text(step->action)}, {"is_next", step == next},
                 {"consent", step->consent}, {"hint", step->hint}};
-        out["steps"].push_back(std::move(one));
+        out["steps"].push_back(std::move(item));
     }
     return out;
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form a second time changes nothing.
-async::task<http::response> dismiss_checklist_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> dismiss_checklist_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
         dismiss_setup_checklist(tx, by, id);

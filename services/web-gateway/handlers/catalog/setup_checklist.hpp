@@ -21,6 +21,7 @@ nlohmann::json setup_checklist_json(const page_translator& tr, const gateway& ap
     const setup_checklist& steps, const std::optional<course_health>& reading);
 
 // POST /admin/courses/{course_id}/setup-checklist: hides the list.
-async::task<http::response> dismiss_checklist_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> dismiss_checklist_form(
+    gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -29,7 +29,8 @@ async::task<next_attempt> create_or_find(gateway& app, base::secret api_key, sub
         request.subscription_code = listed->code;
         co_return next_attempt::at_once;
     }
-    if (std::ranges::any_of(all.subscriptions, [](const auto& one) { return one.name.empty(); }))
+    if (std::ranges::any_of(
+            all.subscriptions, [](const auto& subscription) { return subscription.name.empty(); }))
         co_return next_attempt::never; // we could not recognise ours
     if (request.is_sent)
         co_return next_attempt::later;
@@ -78,11 +79,11 @@ async::task<next_attempt> add_waiting_videos(
 }
 
 // Call it with the course's lock. A subscription that the author has named in the meantime stays.
-void give_to_course(
+void assign_to_course(
     db::transaction& tx, const gateway& app, const course& owner, const subscription_request& request)
 {
     actor by;
-    by.who = service_name;
+    by.principal = service_name;
     const auto& code = *request.subscription_code;
     put_subscription(tx, by, owner, code, "single");
     finish_subscription_request(tx, request);
@@ -121,7 +122,7 @@ async::task<void> create_requested_subscription(gateway& app)
         const auto owner = require_course(tx, request->course_id, "course_id");
         if (save_subscription_request(tx, *request, next) && request->subscription_code &&
             videos_to_add(load_media_catalog(tx, owner), *request).empty())
-            give_to_course(tx, app, owner, *request);
+            assign_to_course(tx, app, owner, *request);
     });
 }
 

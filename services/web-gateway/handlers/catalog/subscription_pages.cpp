@@ -64,30 +64,30 @@ void forget_missing_subscriptions(media_catalog& media, const std::vector<std::s
         media.kinds.erase(code);
 }
 
-// Sets `asked.reported`. Throws `request_error` if Boomstream can't be asked or has no such subscription.
-async::task<media_view> look_up_subscription(gateway& app, change_request& asked)
+// Sets `change.reported`. Throws `request_error` if Boomstream can't be asked or has no such subscription.
+async::task<media_view> look_up_subscription(gateway& app, change_request& change)
 {
     auto view = co_await app.db.snapshot(
-        [&](db::transaction& tx) { return read_media_view(tx, app, asked.course_id); });
+        [&](db::transaction& tx) { return read_media_view(tx, app, change.course_id); });
     forget_missing_subscriptions(view.media, view.missing_subscriptions);
     if (!view.api_key)
-        throw unsuitable_subscription_error(say("The Boomstream API key is missing"));
-    asked.reported = co_await app.checks.boomstream.describe_subscription(*view.api_key, asked.code);
-    if (asked.reported.error && asked.reported.error != credential_problem::boomstream_unclear)
-        throw unsuitable_subscription_error(problem_message(*asked.reported.error));
+        throw unsuitable_subscription_error(msg("The Boomstream API key is missing"));
+    change.reported = co_await app.checks.boomstream.describe_subscription(*view.api_key, change.code);
+    if (change.reported.error && change.reported.error != credential_problem::boomstream_unclear)
+        throw unsuitable_subscription_error(problem_message(*change.reported.error));
     co_return view;
 }
 
 // Plans again under the course's lock, because a video may have been attached since Boomstream was asked.
 void change_subscription(
-    db::transaction& tx, const gateway& app, const actor& by, const change_request& asked)
+    db::transaction& tx, const gateway& app, const actor& by, const change_request& requested_change)
 {
-    lock_course(tx, asked.course_id);
-    auto course = require_course(tx, asked.course_id, "course_id");
+    lock_course(tx, requested_change.course_id);
+    auto course = require_course(tx, requested_change.course_id, "course_id");
     auto media = load_media_catalog(tx, course);
     forget_missing_subscriptions(media, list_missing_subscriptions(tx, course.id));
-    const auto change = plan_change(media, asked.code, asked.reported);
-    if (const auto obstacle = subscription_change_error(change, course, asked.is_confirmed);
+    const auto change = plan_change(media, requested_change.code, requested_change.reported);
+    if (const auto obstacle = subscription_change_error(change, course, requested_change.is_confirmed);
         !obstacle.empty())
         throw unsuitable_subscription_error(obstacle);
     // A default that the environment gives would come back at the next start.
@@ -95,15 +95,16 @@ void change_subscription(
     if (!given || given->id != course.id || !given->default_subscription) {
         course_settings changed;
         changed.id = course.id;
-        changed.default_subscription = std::optional(asked.code);
+        changed.default_subscription = std::optional(requested_change.code);
         course = put_course(tx, app.keys, by, changed, course.source).course;
     }
     apply_subscription_change(tx, by, course, change);
 }
 
-nlohmann::json change_preview(const page_translator& tr, const media_view& view, const change_request& asked)
+nlohmann::json change_preview(
+    const page_translator& tr, const media_view& view, const change_request& requested_change)
 {
-    const auto change = plan_change(view.media, asked.code, asked.reported);
+    const auto change = plan_change(view.media, requested_change.code, requested_change.reported);
     const auto obstacle = subscription_change_error(change, view.course, false);
     nlohmann::json out;
     out["blocked_reason"] = obstacle.empty() ? std::string() : tr.text(obstacle);
@@ -128,8 +129,8 @@ async::task<int> count_holders_of(gateway& app, std::int64_t course_id, const st
 std::string students_at_risk_text(const page_translator& tr, int students)
 {
     return tr.plural(
-        say("{n} student may lose videos if this does not match the subscription in Boomstream."),
-        say("{n} students may lose videos if this does not match the subscription in Boomstream."), students);
+        msg("{n} student may lose videos if this does not match the subscription in Boomstream."),
+        msg("{n} students may lose videos if this does not match the subscription in Boomstream."), students);
 }
 
 } // namespace
@@ -159,16 +160,16 @@ nlohmann::json subscription_card_json(db::transaction& tx, const page_translator
 std::string subscription_summary(const page_translator& tr, const subscription_status& status)
 {
     if (status.is_gone)
-        return tr.text(say("Subscription: not found in Boomstream"));
+        return tr.text(msg("Subscription: not found in Boomstream"));
     if (!status.subscriptions_of_unknown_kind.empty())
-        return tr.text(say("Subscription: type unknown"));
+        return tr.text(msg("Subscription: type unknown"));
     if (status.videos_without_subscription_count > 0)
-        return tr.text(status.is_pending ? say("Subscription: being created")
-                                         : say("Subscription: not set for some videos"));
+        return tr.text(status.is_pending ? msg("Subscription: being created")
+                                         : msg("Subscription: not set for some videos"));
     if (status.exposed_video_count > 0)
-        return tr.plural(say("Subscription: one code unlocks {n} video"),
-            say("Subscription: one code unlocks {n} videos"), status.exposed_video_count);
-    return tr.text(say("Subscription: each new code unlocks only one lesson"));
+        return tr.plural(msg("Subscription: one code unlocks {n} video"),
+            msg("Subscription: one code unlocks {n} videos"), status.exposed_video_count);
+    return tr.text(msg("Subscription: each new code unlocks only one lesson"));
 }
 
 async::task<std::vector<std::string>> videos_missing_from(
@@ -188,63 +189,64 @@ async::task<std::vector<std::string>> videos_missing_from(
     const auto missing =
         plan_change(media, *keys.subscription, reported).missing.value_or(std::vector<media_part>());
     for (const auto& m : missing)
-        out.push_back(tr.text(say("This video is missing from the new subscription: {video}"),
+        out.push_back(tr.text(msg("This video is missing from the new subscription: {video}"),
             {{"video", video_label(media, m)}}));
     const int students = co_await count_holders_of(app, keys.stepik.course_id, missing);
     if (students > 0)
-        out.push_back(tr.plural(say("{n} student may lose a video if you save anyway."),
-            say("{n} students may lose a video if you save anyway."), students));
+        out.push_back(tr.plural(msg("{n} student may lose a video if you save anyway."),
+            msg("{n} students may lose a video if you save anyway."), students));
     co_return out;
 }
 
 // Boomstream is only read. The change is one transaction: a crash before COMMIT changes nothing, and after it the
 // outbox has the events. Sending the form again changes nothing more.
-async::task<http::response> subscription_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> subscription_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    change_request asked;
-    asked.course_id = path_id(request, "course_id");
-    require_can_edit(who, asked.course_id);
+    change_request change;
+    change.course_id = path_id(request, "course_id");
+    require_can_edit(viewer, change.course_id);
     auto submitted = submitted_form(request);
     const auto entered = submitted.text("subscription_code");
     const bool saves = submitted.text_or("step", "") == "change";
-    asked.is_confirmed = submitted.text_or("confirmed", "") == "on";
+    change.is_confirmed = submitted.text_or("confirmed", "") == "on";
     submitted.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    auto data = co_await course_settings_json(app, who, asked.course_id);
+    const auto by = viewer.as_actor(request);
+    auto data = co_await course_settings_json(app, viewer, change.course_id);
     auto& card = data["subscription"];
-    auto save = [&](db::transaction& tx) { change_subscription(tx, app, by, asked); };
+    auto save = [&](db::transaction& tx) { change_subscription(tx, app, by, change); };
     auto work = [&]() -> async::task<void> {
-        asked.code = validate_subscription_code(entered, "subscription_code");
-        const auto v = co_await look_up_subscription(app, asked);
-        card["preview"] = change_preview(page_translator(app.pages, who), v, asked);
-        const int students = co_await count_holders_of(app, asked.course_id, v.media.existing);
+        change.code = validate_subscription_code(entered, "subscription_code");
+        const auto v = co_await look_up_subscription(app, change);
+        card["preview"] = change_preview(page_translator(app.pages, viewer), v, change);
+        const int students = co_await count_holders_of(app, change.course_id, v.media.existing);
         if (students > 0)
-            card["preview"]["at_risk"] = students_at_risk_text(page_translator(app.pages, who), students);
+            card["preview"]["at_risk"] = students_at_risk_text(page_translator(app.pages, viewer), students);
         if (saves)
             co_await app.db.transact(save);
     };
-    const auto wrong = co_await catch_form_error_text(app.pages, who, work());
+    const auto wrong = co_await catch_form_error_text(app.pages, viewer, work());
     if (saves && wrong.empty())
-        co_return http::response::redirect(path_of_subscription(asked.course_id));
+        co_return http::response::redirect(path_of_subscription(change.course_id));
     card["subscription_code"] = entered;
     card["offers_change"] = true;
     data["wrong"] = wrong;
-    const bool is_preview = !saves && !asked.code.empty(); // it succeeds whatever Boomstream says
+    const bool is_preview = !saves && !change.code.empty(); // it succeeds whatever Boomstream says
     co_return render_admin_page(
-        app, who, "/admin/courses", "course_settings", std::move(data), is_preview ? 200 : 422);
+        app, viewer, "/admin/courses", "course_settings", std::move(data), is_preview ? 200 : 422);
 }
 
 // One transaction: a crash before COMMIT changes nothing. Sending the form again changes nothing more.
-async::task<http::response> subscription_type_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> subscription_type_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request);
     const auto code = validate_subscription_code(submitted.text("code"), "code");
     const auto kind = validate_subscription_type(submitted.text("kind"), "kind");
     const int confirmed = read_confirmed_loss(submitted);
     submitted.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     course edited;
     int at_risk = 0;
     co_await app.db.transact([&](db::transaction& tx) {
@@ -257,10 +259,10 @@ async::task<http::response> subscription_type_form(gateway& app, http::request& 
     });
     if (at_risk <= confirmed)
         co_return http::response::redirect(path_of_subscription(id));
-    const page_translator tr(app.pages, who);
-    const access_loss_question question{at_risk, tr.text(say("Edit subscription type")),
-        students_at_risk_text(tr, at_risk), tr.text(say("Save")), path_of_subscription(id)};
-    co_return confirm_access_loss(app, request, who, edited, submitted, question);
+    const page_translator tr(app.pages, viewer);
+    const access_loss_question question{at_risk, tr.text(msg("Edit subscription type")),
+        students_at_risk_text(tr, at_risk), tr.text(msg("Save")), path_of_subscription(id)};
+    co_return confirm_access_loss(app, request, viewer, edited, submitted, question);
 }
 
 async::task<http::response> subscription_route(gateway& app, api_call& call)
@@ -279,16 +281,16 @@ async::task<http::response> subscription_route(gateway& app, api_call& call)
 
 async::task<http::response> change_subscription_route(gateway& app, api_call& call)
 {
-    change_request asked;
-    asked.course_id = path_id(call.request, "course_id");
+    change_request requested_change;
+    requested_change.course_id = path_id(call.request, "course_id");
     body_reader body(call.request);
-    asked.code = validate_subscription_code(body.text("subscription_code"), "subscription_code");
-    asked.is_confirmed = body.optional_flag("confirmed").value_or(false);
+    requested_change.code = validate_subscription_code(body.text("subscription_code"), "subscription_code");
+    requested_change.is_confirmed = body.optional_flag("confirmed").value_or(false);
     const bool dry_run = body.optional_flag("dry_run").value_or(false);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
-    const auto v = co_await look_up_subscription(app, asked);
-    const auto change = plan_change(v.media, asked.code, asked.reported);
+    const auto v = co_await look_up_subscription(app, requested_change);
+    const auto change = plan_change(v.media, requested_change.code, requested_change.reported);
     nlohmann::json out;
     out["kind"] = change.kind.empty() ? nlohmann::json() : nlohmann::json(change.kind);
     out["missing_videos"] = change.missing ? nlohmann::json::array() : nlohmann::json();
@@ -296,7 +298,7 @@ async::task<http::response> change_subscription_route(gateway& app, api_call& ca
         out["missing_videos"].push_back(json_of(m));
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (!dry_run)
-            change_subscription(tx, app, call.by, asked);
+            change_subscription(tx, app, call.by, requested_change);
         return json_response(200, out);
     });
 }

@@ -12,9 +12,10 @@
 namespace coursegate::web_gateway {
 
 // POST /admin/courses/{course_id}/subscription
-async::task<http::response> subscription_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> subscription_form(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/courses/{course_id}/subscription/type
-async::task<http::response> subscription_type_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> subscription_type_form(
+    gateway& app, http::request& request, const visitor& viewer);
 // GET, PUT /v1/courses/{course_id}/subscription
 async::task<http::response> subscription_route(gateway& app, api_call& call);
 async::task<http::response> change_subscription_route(gateway& app, api_call& call);

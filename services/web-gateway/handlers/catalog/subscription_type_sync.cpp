@@ -18,12 +18,12 @@ async::task<void> sync_subscription_types(gateway& app)
         co_return;
     const auto listed = co_await app.checks.boomstream.list_subscriptions(*view.api_key);
     actor by;
-    by.who = service_name;
+    by.principal = service_name;
     co_await app.db.transact([&](db::transaction& tx) {
-        for (const auto& one : listed.subscriptions)
-            if (!one.type.empty() && view.media.kinds.contains(one.code) &&
-                view.media.kinds.at(one.code) != one.type)
-                put_subscription(tx, by, view.course, one.code, one.type);
+        for (const auto& subscription : listed.subscriptions)
+            if (!subscription.type.empty() && view.media.kinds.contains(subscription.code) &&
+                view.media.kinds.at(subscription.code) != subscription.type)
+                put_subscription(tx, by, view.course, subscription.code, subscription.type);
     });
 }
 

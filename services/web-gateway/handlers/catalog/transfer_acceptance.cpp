@@ -84,7 +84,7 @@ async::task<void> verify_recipient_keys(gateway& app, transfer_acceptance& accep
             throw validation_error("course_id", problem_message(problem));
     if (!tried.is_managed)
         throw validation_error("stepik_client_id",
-            say("Stepik could not confirm that you own this course. Create the application as the owner or "
+            msg("Stepik could not confirm that you own this course. Create the application as the owner or "
                 "an administrator of the course on Stepik."));
     std::set<std::string> codes;
     for (const auto& m : media->existing)
@@ -108,7 +108,7 @@ void accept_transfer(
                     list == lists.end() ? credential_problem::boomstream_unavailable : *list->second.error));
         if (std::ranges::count(list->second.videos.value(), video.boom_media, &boomstream_video::code) == 0)
             throw validation_error("boomstream_api_key",
-                say("This key does not see the video {video}. Enter a key of the Boomstream project that has the course videos."),
+                msg("This key does not see the video {video}. Enter a key of the Boomstream project that has the course videos."),
                 {{"video", video.boom_media}});
     }
     complete_transfer(tx, app.keys, by, offer, acceptance.recipient, acceptance.entered);
@@ -130,51 +130,52 @@ nlohmann::json remaining_team_json(
 }
 
 async::task<http::response> render_acceptance(
-    gateway& app, const visitor& who, std::int64_t course_id, std::string wrong)
+    gateway& app, const visitor& viewer, std::int64_t course_id, std::string error_text)
 {
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     const auto data = co_await app.db.snapshot([&](db::transaction& tx) {
-        nlohmann::json out{{"wrong", wrong}, {"account", *tr.seen_by.name}};
-        if (const auto offer = find_transfer(tx, course_id, who.user_id)) {
+        nlohmann::json out{{"wrong", error_text}, {"account", *tr.seen_by.name}};
+        if (const auto offer = find_transfer(tx, course_id, viewer.user_id)) {
             const auto obstacle = transfer_obstacle(tx, course_id, offer->author_id);
             out["offer"] = {{"course_id", course_id},
                 {"course_title", require_course(tx, course_id, "course").name()},
                 {"obstacle", obstacle.empty() ? "" : tr.text(obstacle)},
                 {"applications", courses::stepik_site() + "/oauth2/applications/"}};
-            out["team"] = remaining_team_json(tx, tr, course_id, who.user_id);
+            out["team"] = remaining_team_json(tx, tr, course_id, viewer.user_id);
             out["has_team"] = !out["team"].empty();
         }
         return out;
     });
     co_return app.pages.render("accept_transfer", data, tr.seen_by,
         !data.contains("offer") ? 404
-        : wrong.empty()         ? 200
+        : error_text.empty()    ? 200
                                 : 422);
 }
 
 } // namespace
 
-async::task<http::response> transfer_acceptance_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> transfer_acceptance_page(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    co_return co_await render_acceptance(app, who, path_id(request, "course_id"), "");
+    co_return co_await render_acceptance(app, viewer, path_id(request, "course_id"), "");
 }
 
-async::task<http::response> accept_transfer_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> accept_transfer_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    auto elsewhere = co_await redirect_if_delegated_session(app, who, request.path);
+    auto elsewhere = co_await redirect_if_delegated_session(app, viewer, request.path);
     if (elsewhere)
         co_return std::move(*elsewhere);
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     auto work = [&]() -> async::task<void> {
-        auto asked = parse_acceptance(submitted_form(request), request, who.user_id);
+        auto asked = parse_acceptance(submitted_form(request), request, viewer.user_id);
         co_await verify_recipient_keys(app, asked);
         co_await app.db.transact([&](db::transaction& tx) { accept_transfer(tx, app, by, asked); });
     };
-    auto wrong = co_await catch_form_error_text(app.pages, who, work());
+    auto wrong = co_await catch_form_error_text(app.pages, viewer, work());
     if (wrong.empty())
         co_return http::response::redirect(path_of_course(id) + "?done=connected");
-    co_return co_await render_acceptance(app, who, id, std::move(wrong));
+    co_return co_await render_acceptance(app, viewer, id, std::move(wrong));
 }
 
 async::task<http::response> accept_transfer_route(gateway& app, api_call& call)

@@ -9,8 +9,8 @@ namespace coursegate::web_gateway {
 
 // GET, POST /course-transfers/{course_id}
 async::task<http::response> transfer_acceptance_page(
-    gateway& app, http::request& request, const visitor& who);
-async::task<http::response> accept_transfer_form(gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> accept_transfer_form(gateway& app, http::request& request, const visitor& viewer);
 // POST /v1/course-transfers/{course_id}
 async::task<http::response> accept_transfer_route(gateway& app, api_call& call);
 

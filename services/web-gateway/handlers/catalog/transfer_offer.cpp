@@ -16,9 +16,9 @@
 namespace coursegate::web_gateway {
 namespace {
 
-std::optional<base::uuid> offering_author(const visitor& who)
+std::optional<base::uuid> offering_author(const visitor& viewer)
 {
-    return rights_of(who, right::owner).changes_all ? std::nullopt : std::optional(who.user_id);
+    return rights_of(viewer, right::owner).changes_all ? std::nullopt : std::optional(viewer.user_id);
 }
 
 std::string acceptance_url(const gateway& app, std::int64_t course_id)
@@ -39,10 +39,10 @@ nlohmann::json transfer_json(db::transaction& tx, const gateway& app, std::int64
 } // namespace
 
 nlohmann::json transfer_card_json(
-    db::transaction& tx, const gateway& app, const visitor& who, std::int64_t course_id)
+    db::transaction& tx, const gateway& app, const visitor& viewer, std::int64_t course_id)
 {
-    const page_translator tr(app.pages, who);
-    const auto obstacle = transfer_obstacle(tx, course_id, offering_author(who));
+    const page_translator tr(app.pages, viewer);
+    const auto obstacle = transfer_obstacle(tx, course_id, offering_author(viewer));
     nlohmann::json out{{"obstacle", obstacle.empty() ? "" : tr.text(obstacle)}};
     for (const auto& name : slices_with_obstacle(tx, course_id, obstacle))
         for (const auto& entry : slices::find(name).navigation)
@@ -56,26 +56,27 @@ nlohmann::json transfer_card_json(
     return out;
 }
 
-async::task<http::response> transfer_offer_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> transfer_offer_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request);
     const bool cancels = submitted.text_or("action", "") == "cancel";
     const auto email = submitted.text_or("email", "");
     submitted.reject_unread_fields();
     if (!cancels)
-        require_fresh_sign_in(who);
-    const auto by = who.as_actor(request);
-    auto wrong = co_await catch_form_error_text(app.pages, who, app.db.transact([&](db::transaction& tx) {
-        if (cancels)
-            cancel_transfer(tx, by, id);
-        else
-            offer_transfer(tx, by, id, offering_author(who), validate_email(email, "email"));
-    }));
-    if (wrong.empty())
+        require_fresh_sign_in(viewer);
+    const auto by = viewer.as_actor(request);
+    auto error_text =
+        co_await catch_form_error_text(app.pages, viewer, app.db.transact([&](db::transaction& tx) {
+            if (cancels)
+                cancel_transfer(tx, by, id);
+            else
+                offer_transfer(tx, by, id, offering_author(viewer), validate_email(email, "email"));
+        }));
+    if (error_text.empty())
         co_return http::response::redirect(course_settings_path(id) + "#transfer");
-    co_return co_await render_course_settings(app, who, id, std::move(wrong));
+    co_return co_await render_course_settings(app, viewer, id, std::move(error_text));
 }
 
 async::task<http::response> transfer_route(gateway& app, api_call& call)
@@ -92,7 +93,7 @@ async::task<http::response> change_transfer_route(gateway& app, api_call& call)
     const auto id = path_id(call.request, "course_id");
     body_reader body(call.request);
     const auto email = call.request.method == "PUT" ? validate_email(body.text("email"), "email") : "";
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (email.empty())

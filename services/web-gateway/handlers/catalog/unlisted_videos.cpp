@@ -58,12 +58,12 @@ async::task<void> add_to_subscriptions(gateway& app, const media_view& view, con
 std::string_view effect_of_adding(const media_catalog& media, const std::optional<std::string>& subscription)
 {
     if (!subscription)
-        return texts::say(
+        return texts::msg(
             "We protect the videos with a new subscription in Boomstream. They will then need an access code wherever they are embedded.");
     return type_of_subscription(media, *subscription) == "single"
-               ? texts::say(
+               ? texts::msg(
                      "Once a video is in the subscription, it needs an access code wherever it is embedded.")
-               : texts::say(
+               : texts::msg(
                      "Once a video is in the subscription, it needs an access code wherever it is embedded, and the codes of all buyers in the group play it.");
 }
 

@@ -29,10 +29,10 @@ std::string title_of(const media_catalog& media, std::int64_t lesson_id)
 std::string lockable_text(const page_translator& tr, const std::vector<user_lesson>& lockable)
 {
     std::set<base::uuid> students;
-    for (const auto& one : lockable)
-        students.insert(one.user_id);
-    return tr.plural(say("{n} student will lose videos ({total} in all)."),
-        say("{n} students will lose videos ({total} in all)."), std::ssize(students),
+    for (const auto& student_lesson : lockable)
+        students.insert(student_lesson.user_id);
+    return tr.plural(msg("{n} student will lose videos ({total} in all)."),
+        msg("{n} students will lose videos ({total} in all)."), std::ssize(students),
         {{"total", tr.number(std::ssize(lockable))}});
 }
 
@@ -55,74 +55,74 @@ std::string scope_label(
     const page_translator& tr, const media_catalog& media, const std::string& scope, std::int64_t id)
 {
     if (scope == "course")
-        return tr.text(say("entire course"));
+        return tr.text(msg("entire course"));
     if (scope == "lesson")
         return title_of(media, id);
     const auto found = std::find_if(media.structure.begin(), media.structure.end(),
         [&](const lesson& lesson) { return lesson.module_id == id; });
-    return tr.text(say("module {title}"),
+    return tr.text(msg("module {title}"),
         {{"title", found == media.structure.end() ? std::to_string(id) : found->module_title}});
 }
 
 std::string path_of_rule_scope(
-    std::int64_t course_id, const media_catalog& media, const rule_scope& in, const std::string& done)
+    std::int64_t course_id, const media_catalog& media, const rule_scope& scope, const std::string& outcome)
 {
     for (const auto& lesson : media.structure)
-        if (!lesson.is_removed && in.scope != "course" &&
-            in.scope_id == (in.scope == "lesson" ? lesson.id : lesson.module_id))
-            return path_of_lesson_row(course_id, lesson.id, done);
-    return path_of_course(course_id) + (done.empty() ? "" : "?done=" + done);
+        if (!lesson.is_removed && scope.scope != "course" &&
+            scope.scope_id == (scope.scope == "lesson" ? lesson.id : lesson.module_id))
+            return path_of_lesson_row(course_id, lesson.id, outcome);
+    return path_of_course(course_id) + (outcome.empty() ? "" : "?done=" + outcome);
 }
 
-std::size_t visible_names_limit(const visitor& who, std::int64_t course_id)
+std::size_t visible_names_limit(const visitor& viewer, std::int64_t course_id)
 {
-    return rights_of(who, right::students).can_view(course_id) ? max_listed_people : 0;
+    return rights_of(viewer, right::students).can_view(course_id) ? max_listed_people : 0;
 }
 
 void add_impact_data(nlohmann::json& data, const page_translator& tr, const media_catalog& media,
     const rule_impact& gains, const site::contact_links& links, bool names_people)
 {
     data["nobody"] = gains.people_count == 0;
-    data["total"] = tr.plural(say("{n} person would get access immediately."),
-        say("{n} people would get access immediately."), gains.people_count);
+    data["total"] = tr.plural(msg("{n} person would get access immediately."),
+        msg("{n} people would get access immediately."), gains.people_count);
     if (gains.unenrolled_count > 0)
-        data["unenrolled_count"] = tr.plural(say("{n} of them is not enrolled in this course."),
-            say("{n} of them are not enrolled in this course."), gains.unenrolled_count);
+        data["unenrolled_count"] = tr.plural(msg("{n} of them is not enrolled in this course."),
+            msg("{n} of them are not enrolled in this course."), gains.unenrolled_count);
     data["lessons"] = nlohmann::json::array();
     for (const auto& lesson : media.structure)
         if (const auto gained = gains.per_lesson.find(lesson.id); gained != gains.per_lesson.end()) {
-            nlohmann::json one;
-            one["lesson_title"] = title_of(media, lesson.id);
-            one["people"] = tr.plural(say("{n} person"), say("{n} people"), gained->second);
-            data["lessons"].push_back(std::move(one));
+            nlohmann::json item;
+            item["lesson_title"] = title_of(media, lesson.id);
+            item["people"] = tr.plural(msg("{n} person"), msg("{n} people"), gained->second);
+            data["lessons"].push_back(std::move(item));
         }
     data["names_people"] = names_people;
     data["people"] = nlohmann::json::array();
     for (const auto& person : gains.people) {
-        nlohmann::json one;
-        links.add_with_email(one, person.user_id, person.email);
+        nlohmann::json item;
+        links.add_with_email(item, person.user_id, person.email);
         std::string lessons;
         for (const auto id : person.lessons)
             lessons += (lessons.empty() ? "" : ", ") + title_of(media, id);
-        one["gained"] = lessons;
-        data["people"].push_back(std::move(one));
+        item["gained"] = lessons;
+        data["people"].push_back(std::move(item));
     }
     data["more"] = gains.people.size() == max_listed_people;
 }
 
-void add_lock_offer(nlohmann::json& data, const page_translator& tr, const visitor& who,
+void add_lock_offer(nlohmann::json& data, const page_translator& tr, const visitor& viewer,
     std::int64_t course_id, const rule_impact& impact)
 {
     if (impact.lockable.size() > max_lockable)
         data["has_too_many_to_lock"] = true;
-    else if (!impact.lockable.empty() && rights_of(who, right::students).can_edit(course_id))
+    else if (!impact.lockable.empty() && rights_of(viewer, right::students).can_edit(course_id))
         data["lockable"] = lockable_text(tr, impact.lockable);
 }
 
-bool read_lock_option(site::form& submitted, const visitor& who, std::int64_t course_id)
+bool read_lock_option(site::form& submitted, const visitor& viewer, std::int64_t course_id)
 {
     const bool locks = submitted.text_or("lock_unlocked", "") == "on";
-    if (locks && !rights_of(who, right::students).can_edit(course_id))
+    if (locks && !rights_of(viewer, right::students).can_edit(course_id))
         throw invalid("lock_unlocked", "Locking lessons requires the permission to manage students.");
     return locks;
 }
@@ -141,10 +141,10 @@ nlohmann::json impact_json(const rule_impact& gains, const site::contact_links& 
     out["unenrolled_count"] = gains.unenrolled_count;
     out["lessons"] = nlohmann::json::array();
     for (const auto& [lesson_id, people] : gains.per_lesson) {
-        nlohmann::json one;
-        one["lesson_id"] = lesson_id;
-        one["people"] = people;
-        out["lessons"].push_back(std::move(one));
+        nlohmann::json item;
+        item["lesson_id"] = lesson_id;
+        item["people"] = people;
+        out["lessons"].push_back(std::move(item));
     }
     out["people"] = nlohmann::json::array();
     for (const auto& p : gains.people) {

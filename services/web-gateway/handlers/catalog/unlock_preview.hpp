@@ -27,10 +27,10 @@ std::string scope_label(
 
 // The row of the lesson, or of the module's first lesson.
 std::string path_of_rule_scope(
-    std::int64_t course_id, const media_catalog& media, const rule_scope& in, const std::string& done);
+    std::int64_t course_id, const media_catalog& media, const rule_scope& scope, const std::string& outcome);
 
 // A member of the team who may not see students gets only their number.
-std::size_t visible_names_limit(const visitor& who, std::int64_t course_id);
+std::size_t visible_names_limit(const visitor& viewer, std::int64_t course_id);
 
 // For unlock_preview_total.part.html and unlock_preview_people.part.html.
 void add_impact_data(nlohmann::json& data, const page_translator& tr, const media_catalog& media,
@@ -41,9 +41,9 @@ nlohmann::json impact_json(const rule_impact& gains, const site::contact_links& 
 
 // Unlocked lessons stay unlocked, so an author who corrects a mistake is offered to lock what it has unlocked. These
 // make the offer, read the answer and act on it. The last two throw `request_error` naming "lock_unlocked".
-void add_lock_offer(nlohmann::json& data, const page_translator& tr, const visitor& who,
+void add_lock_offer(nlohmann::json& data, const page_translator& tr, const visitor& viewer,
     std::int64_t course_id, const rule_impact& impact);
-bool read_lock_option(site::form& submitted, const visitor& who, std::int64_t course_id);
+bool read_lock_option(site::form& submitted, const visitor& viewer, std::int64_t course_id);
 void lock_lessons(db::transaction& tx, const actor& by, std::int64_t course_id, const rule_impact& impact);
 
 } // namespace coursegate::web_gateway

@@ -55,12 +55,12 @@ nlohmann::json video_fields_json(const page_translator& tr, const media_view& vi
     const auto picker = [&](int part) {
         return nlohmann::json{{"field", part_field_name(part)}, {"choice", part_choice_name(part)},
             {"label", part > 0 && parts > 1
-                          ? tr.text(say("Part {number}"), {{"number", std::to_string(part)}})
-                          : tr.text(say("Video from Boomstream"))}};
+                          ? tr.text(msg("Part {number}"), {{"number", std::to_string(part)}})
+                          : tr.text(msg("Video from Boomstream"))}};
     };
-    std::set<std::string> taken;
+    std::set<std::string> used_codes;
     for (const auto& video : view.media.existing) {
-        taken.insert(video.boom_media);
+        used_codes.insert(video.boom_media);
         if (video.lesson_id != edited.lesson_id)
             continue;
         out["fields"].push_back(picker(video.part));
@@ -71,7 +71,7 @@ nlohmann::json video_fields_json(const page_translator& tr, const media_view& vi
     const auto found = proposed.find(edited.lesson_id);
     out["is_found"] = found != proposed.end() && edited.error.empty();
     for (const auto& video : available.videos)
-        if (!taken.contains(video.code))
+        if (!used_codes.contains(video.code))
             out["offered"].push_back(
                 {{"code", video.code}, {"name", video_option_label(video, available.videos)},
                     {"is_chosen", found != proposed.end() && found->second == video.code}});
@@ -79,11 +79,11 @@ nlohmann::json video_fields_json(const page_translator& tr, const media_view& vi
 }
 
 async::task<http::response> render_lesson_videos(
-    gateway& app, const visitor& who, const media_view& view, const edited_lesson& edited)
+    gateway& app, const visitor& viewer, const media_view& view, const edited_lesson& edited)
 {
     const auto& lesson = require_course_lesson(view, edited.lesson_id);
-    const page_translator tr(app.pages, who);
-    auto data = lesson_header_json(app, view.course, view.summary, lesson, who);
+    const page_translator tr(app.pages, viewer);
+    auto data = lesson_header_json(app, view.course, view.summary, lesson, viewer);
     data["wrong"] = edited.error;
     for (const auto& video : view.media.existing)
         if (video.lesson_id == lesson.id)
@@ -100,12 +100,12 @@ async::task<http::response> render_lesson_videos(
         data["link"] = app.urls.site + lesson_link_path(view.course.id, lesson.id);
         data["lesson_on_stepik"] = courses::stepik_step_url(lesson.id, {});
     }
-    if (!lesson.is_removed && rights_of(who).can_edit(view.course.id)) {
+    if (!lesson.is_removed && rights_of(viewer).can_edit(view.course.id)) {
         const auto available = co_await fetch_project_videos(app, view);
         data["editing"] = video_fields_json(tr, view, edited, available);
     }
     co_return render_admin_page(
-        app, who, courses_path, "course_lesson_video", std::move(data), edited.error.empty() ? 200 : 422);
+        app, viewer, courses_path, "course_lesson_video", std::move(data), edited.error.empty() ? 200 : 422);
 }
 
 // The form's content: the wanted code per part, empty to remove the part. Part 0 adds a new part.
@@ -131,20 +131,20 @@ void read_entered_videos(form& submitted, lesson_videos_input& entered)
 }
 
 // Also marks the field that has the refused code.
-std::string record_refused_video(const gateway& app, const visitor& who, const media_view& view,
+std::string record_refused_video(const gateway& app, const visitor& viewer, const media_view& view,
     const lesson_videos_input& entered, const std::string& code, const request_error& error)
 {
     for (const auto& [part, entered_code] : entered.codes)
         if (entered_code == code)
-            who.refused_field = entered.fields.at(part);
+            viewer.refused_field = entered.fields.at(part);
     if (const auto used = std::ranges::find(view.media.existing, code, &media_part::boom_media);
         used != view.media.existing.end())
         for (const auto& lesson : view.media.structure)
             if (lesson.id == used->lesson_id && lesson.id != entered.lesson_id)
-                return page_translator(app.pages, who)
-                    .text(say("This video is already used in the lesson “{lesson}”."),
+                return page_translator(app.pages, viewer)
+                    .text(msg("This video is already used in the lesson “{lesson}”."),
                         {{"lesson", lesson.name()}});
-    return translate_error(app.pages, who.language, row_error_message(error));
+    return translate_error(app.pages, viewer.language, row_error_message(error));
 }
 
 void validate_entered_codes(lesson_videos_input& entered)
@@ -160,7 +160,7 @@ std::vector<media_part> desired_parts(const media_catalog& media, const lesson_v
 {
     std::vector<media_part> out;
     int last = 0;
-    const auto with = [&](int part, const std::string& code) {
+    const auto make_part = [&](int part, const std::string& code) {
         media_part video;
         video.lesson_id = entered.lesson_id;
         video.part = part;
@@ -177,10 +177,10 @@ std::vector<media_part> desired_parts(const media_catalog& media, const lesson_v
         if (params == entered.codes.end() || params->second == video.boom_media)
             out.push_back(video);
         else if (!params->second.empty())
-            out.push_back(with(video.part, params->second));
+            out.push_back(make_part(video.part, params->second));
     }
     if (const auto more = entered.codes.find(0); more != entered.codes.end() && !more->second.empty())
-        out.push_back(with(last + 1, more->second));
+        out.push_back(make_part(last + 1, more->second));
     return out;
 }
 
@@ -188,11 +188,11 @@ access_loss_question video_removal_question(
     const page_translator& tr, const media_view& view, std::int64_t lesson_id, int students)
 {
     return {students,
-        tr.text(say("Remove the video from “{lesson}”?"),
+        tr.text(msg("Remove the video from “{lesson}”?"),
             {{"lesson", require_course_lesson(view, lesson_id).name()}}),
-        tr.plural(say("{n} student has this video and will lose it at once."),
-            say("{n} students have this video and will lose it at once."), students),
-        tr.text(say("Yes, remove video")), path_of_lesson_row(view.course.id, lesson_id)};
+        tr.plural(msg("{n} student has this video and will lose it at once."),
+            msg("{n} students have this video and will lose it at once."), students),
+        tr.text(msg("Yes, remove video")), path_of_lesson_row(view.course.id, lesson_id)};
 }
 
 } // namespace
@@ -210,61 +210,61 @@ std::string media_table_text(const page_translator& tr, const std::vector<media_
 {
     if (rows.empty())
         return {};
-    return tr.text(say("Stepik lesson ID")) + "\t" + tr.text(say("Part")) + "\t" +
-           tr.text(say("Video code")) + "\t" + tr.text(say("Subscription")) + "\t" +
-           tr.text(say("Video title")) + "\n" + write_media_table(rows);
+    return tr.text(msg("Stepik lesson ID")) + "\t" + tr.text(msg("Part")) + "\t" +
+           tr.text(msg("Video code")) + "\t" + tr.text(msg("Subscription")) + "\t" +
+           tr.text(msg("Video title")) + "\n" + write_media_table(rows);
 }
 
 input::error_message row_error_message(const request_error& error)
 {
     input::error_message out;
     if (error.slug() == slug::lesson_not_found)
-        out.text = say("This lesson was not found in the course on Stepik.");
+        out.text = msg("This lesson was not found in the course on Stepik.");
     else if (error.kind() == error_kind::not_found)
-        out.text = say("Boomstream has no video with this code in the project of this course.");
+        out.text = msg("Boomstream has no video with this code in the project of this course.");
     else
-        out.text = error.field() == "part" ? say("This lesson part is listed twice.")
-                                           : say("This video is listed twice.");
+        out.text = error.field() == "part" ? msg("This lesson part is listed twice.")
+                                           : msg("This video is listed twice.");
     return out;
 }
 
-http::response render_media_import(gateway& app, const visitor& who, const media_view& view,
+http::response render_media_import(gateway& app, const visitor& viewer, const media_view& view,
     const std::string& table, const std::string& error)
 {
-    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["media_path"] = path_of_media(view.course.id);
     data["wrong"] = error;
     data["table"] =
-        table.empty() ? media_table_text(page_translator(app.pages, who), view.media.existing) : table;
+        table.empty() ? media_table_text(page_translator(app.pages, viewer), view.media.existing) : table;
     return render_admin_page(
-        app, who, courses_path, "media_import", std::move(data), error.empty() ? 200 : 422);
+        app, viewer, courses_path, "media_import", std::move(data), error.empty() ? 200 : 422);
 }
 
-async::task<http::response> media_import_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> media_import_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     const auto v =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
-    co_return render_media_import(app, who, v, "", "");
+    co_return render_media_import(app, viewer, v, "", "");
 }
 
-async::task<http::response> lesson_videos_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> lesson_videos_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     const edited_lesson edited{path_id(request, "lesson_id")};
-    co_return co_await render_lesson_videos(app, who, view, edited);
+    co_return co_await render_lesson_videos(app, viewer, view, edited);
 }
 
 // If Boomstream is down, the course's default subscription applies. Saving is one
 // transaction under the course's lock, as for the whole map. Sending the form twice changes nothing more.
-async::task<http::response> media_lesson_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> media_lesson_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request, form::signed_in_limits);
     lesson_videos_input params;
     params.lesson_id = submitted.id("lesson");
@@ -274,8 +274,8 @@ async::task<http::response> media_lesson_form(gateway& app, http::request& reque
     submitted.reject_unread_fields();
     const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
-    std::string wrong;
-    int losing = 0;
+    std::string error_text;
+    int losing_count = 0;
     auto work = [&]() -> async::task<void> {
         validate_entered_codes(params);
         const auto subscriptions = co_await find_video_subscriptions(app, view, params.codes);
@@ -284,13 +284,13 @@ async::task<http::response> media_lesson_form(gateway& app, http::request& reque
         const auto planned = plan_media_changes(view.media, wanted, params.lesson_id);
         if (unlisted.missing.empty() && !planned.first_refused()) {
             if (stops_video(view.media, planned, params.lesson_id, removes_previous))
-                losing = co_await app.db.snapshot(
+                losing_count = co_await app.db.snapshot(
                     [&](db::transaction& tx) { return count_video_holders(tx, id, {params.lesson_id}); });
-            if (losing > confirmed)
+            if (losing_count > confirmed)
                 co_return;
             co_await add_to_subscriptions(app, view, unlisted);
         }
-        const auto by = who.as_actor(request);
+        const auto by = viewer.as_actor(request);
         co_await app.db.transact([&](db::transaction& tx) {
             const auto course = require_course(tx, id, "course");
             lock_course(tx, id);
@@ -298,22 +298,22 @@ async::task<http::response> media_lesson_form(gateway& app, http::request& reque
             const auto plan =
                 put_media(tx, by, course, rows, params.lesson_id, false, false, unlisted.missing);
             if (const auto bad = plan.first_refused())
-                wrong = record_refused_video(
-                    app, who, view, params, rows[*bad].boom_media, *plan.rows[*bad].reason);
+                error_text = record_refused_video(
+                    app, viewer, view, params, rows[*bad].boom_media, *plan.rows[*bad].reason);
             else if (removes_previous)
                 remove_previous_videos(tx, by, id, params.lesson_id);
         });
     };
-    const auto error = co_await catch_form_error_text(app.pages, who, work());
-    if (losing > confirmed)
-        co_return confirm_access_loss(app, request, who, view.course, submitted,
-            video_removal_question(page_translator(app.pages, who), view, params.lesson_id, losing));
-    if (wrong.empty())
-        wrong = error;
-    if (wrong.empty())
+    const auto error = co_await catch_form_error_text(app.pages, viewer, work());
+    if (losing_count > confirmed)
+        co_return confirm_access_loss(app, request, viewer, view.course, submitted,
+            video_removal_question(page_translator(app.pages, viewer), view, params.lesson_id, losing_count));
+    if (error_text.empty())
+        error_text = error;
+    if (error_text.empty())
         co_return http::response::redirect(path_of_lesson_row(id, params.lesson_id, "videos"));
-    const edited_lesson edited{params.lesson_id, wrong};
-    co_return co_await render_lesson_videos(app, who, view, edited);
+    const edited_lesson edited{params.lesson_id, error_text};
+    co_return co_await render_lesson_videos(app, viewer, view, edited);
 }
 
 } // namespace coursegate::web_gateway

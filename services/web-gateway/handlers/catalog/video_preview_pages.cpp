@@ -28,15 +28,15 @@ std::string preview_blocker(
     const page_translator& tr, const media_view& view, const media_part& video, const video_preview* preview)
 {
     if (!view.api_key)
-        return tr.text(say("This course has no Boomstream API key yet."));
+        return tr.text(msg("This course has no Boomstream API key yet."));
     if (!subscription_of(view.media, video))
-        return tr.text(say("This video has no subscription. Enter one in the course settings."));
+        return tr.text(msg("This video has no subscription. Enter one in the course settings."));
     if (preview == nullptr || !preview->code.empty())
         return {};
     if (!preview->error.empty())
         return translate(tr, faults::describe_boomstream_error(preview->error));
     if (base::now() > preview->requested_at + max_preview_wait)
-        return tr.text(say("The access code has not arrived. Check “Health”, and try again."));
+        return tr.text(msg("The access code has not arrived. Check “Health”, and try again."));
     return {};
 }
 
@@ -53,11 +53,11 @@ http::response redirect_to_preview(std::int64_t course_id, std::optional<std::in
 
 } // namespace
 
-async::task<http::response> video_preview_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> video_preview_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
-    const bool may_watch = rights_of(who).can_edit(id); // support opens the page, but gets no code
+    require_can_view(viewer, id);
+    const bool may_watch = rights_of(viewer).can_edit(id); // support opens the page, but gets no code
     std::map<std::string, video_preview> previews;
     player_status status{};
     bool needs_window_check = false;
@@ -69,8 +69,8 @@ async::task<http::response> video_preview_page(gateway& app, http::request& requ
         return read_media_view(tx, app, id);
     });
     const auto& lesson = require_course_lesson(view, path_id(request, "lesson_id"));
-    const page_translator tr(app.pages, who);
-    auto data = lesson_header_json(app, view.course, view.summary, lesson, who);
+    const page_translator tr(app.pages, viewer);
+    auto data = lesson_header_json(app, view.course, view.summary, lesson, viewer);
     data["is_player_silent"] = status == player_status::silent;
     bool is_waiting = false;
     for (const auto& video : view.media.existing) {
@@ -94,20 +94,20 @@ async::task<http::response> video_preview_page(gateway& app, http::request& requ
         }
         data["parts"].push_back(std::move(part));
     }
-    auto out = render_admin_page(app, who, courses_path, "course_lesson_preview", std::move(data));
+    auto out = render_admin_page(app, viewer, courses_path, "course_lesson_preview", std::move(data));
     app.urls.allow_player(out);
     if (is_waiting)
         out.headers.set("Refresh", "1"); // shows the player without a script
     co_return out;
 }
 
-async::task<http::response> video_preview_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> video_preview_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     const auto lesson_id = path_id(request, "lesson_id");
     submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         if (require_course(tx, id, "course").has_boomstream_key)
             request_video_previews(tx, by, id, lesson_id);
@@ -115,20 +115,20 @@ async::task<http::response> video_preview_form(gateway& app, http::request& requ
     co_return http::response::redirect(request.path);
 }
 
-async::task<http::response> course_preview_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> course_preview_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     co_return redirect_to_preview(
         id, co_await app.db.snapshot([&](db::transaction& tx) { return find_lesson_to_preview(tx, id); }));
 }
 
-async::task<http::response> course_preview_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> course_preview_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto lesson_id = co_await app.db.transact([&](db::transaction& tx) {
         const auto found = find_lesson_to_preview(tx, id);
         if (require_course(tx, id, "course").has_boomstream_key && found)
@@ -138,20 +138,21 @@ async::task<http::response> course_preview_form(gateway& app, http::request& req
     co_return redirect_to_preview(id, lesson_id);
 }
 
-async::task<http::response> confirm_playback_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> confirm_playback_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     const auto lesson_id = path_id(request, "lesson_id");
     auto f = submitted_form(request);
-    const auto witness = site::validate_one_of(f.text("witness"), "witness", {"player", "author", "window"});
+    const auto confirmed_by =
+        site::validate_one_of(f.text("confirmed_by"), "confirmed_by", {"player", "author", "window"});
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
-        if (witness == "player")
+        if (confirmed_by == "player")
             record_report_of_preview(tx, app.keys, id);
-        else if (witness == "window")
+        else if (confirmed_by == "window")
             record_working_window(tx, id);
         else if (load_player_status(tx, id) != player_status::silent) {
             record_silent_player(tx, app.keys, id);

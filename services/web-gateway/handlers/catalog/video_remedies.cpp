@@ -24,7 +24,7 @@ async::task<void> add_to_subscription(gateway& app, const actor& by, const media
 {
     const auto video = std::ranges::find(view.media.existing, code, &media_part::boom_media);
     if (video == view.media.existing.end())
-        throw site::validation_error("video", say("This lesson no longer has a video."));
+        throw site::validation_error("video", msg("This lesson no longer has a video."));
     const auto& subscription = subscription_of(view.media, *video);
     std::optional problem =
         view.api_key ? credential_problem::subscription_not_found : credential_problem::wrong_api_key;
@@ -47,19 +47,19 @@ std::vector<std::int64_t> named_lessons(form& sent)
 
 access_loss_question move_question(const page_translator& tr, int students, std::string back_path)
 {
-    return {students, tr.text(say("Move the video to a lesson that students have already earned?")),
-        tr.plural(say("{n} more student will get this video, and will keep it even if you move it back."),
-            say("{n} more students will get this video, and will keep it even if you move it back."),
+    return {students, tr.text(msg("Move the video to a lesson that students have already earned?")),
+        tr.plural(msg("{n} more student will get this video, and will keep it even if you move it back."),
+            msg("{n} more students will get this video, and will keep it even if you move it back."),
             students),
-        tr.text(say("Move video")), std::move(back_path)};
+        tr.text(msg("Move video")), std::move(back_path)};
 }
 
 } // namespace
 
-async::task<http::response> video_remedy_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> video_remedy_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto course_id = path_id(request, "course_id");
-    require_can_edit(who, course_id);
+    require_can_edit(viewer, course_id);
     auto submitted = submitted_form(request, form::signed_in_limits);
     const auto action = site::validate_one_of(
         submitted.text("action"), "action", {"add_to_subscription", "move", "needs_no_video"});
@@ -73,7 +73,7 @@ async::task<http::response> video_remedy_form(gateway& app, http::request& reque
 
     const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, course_id); });
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     int gaining = 0;
     auto save = [&](db::transaction& tx) {
         if (!moves)
@@ -83,13 +83,13 @@ async::task<http::response> video_remedy_form(gateway& app, http::request& reque
             move_videos(tx, by, view.course, lesson_id, target_id);
     };
     auto error = co_await catch_form_error_text(
-        app.pages, who, adds ? add_to_subscription(app, by, view, video) : app.db.transact(save));
+        app.pages, viewer, adds ? add_to_subscription(app, by, view, video) : app.db.transact(save));
     if (!error.empty())
-        co_return co_await render_lessons_tab(app, request, who, std::move(error));
+        co_return co_await render_lessons_tab(app, request, viewer, std::move(error));
     if (gaining > confirmed)
-        co_return confirm_access_loss(app, request, who, view.course, submitted,
+        co_return confirm_access_loss(app, request, viewer, view.course, submitted,
             move_question(
-                page_translator(app.pages, who), gaining, "/admin/courses/" + std::to_string(course_id)));
+                page_translator(app.pages, viewer), gaining, "/admin/courses/" + std::to_string(course_id)));
     const auto shown = adds
                            ? std::ranges::find(view.media.existing, video, &media_part::boom_media)->lesson_id
                        : moves ? target_id

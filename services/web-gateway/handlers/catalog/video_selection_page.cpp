@@ -39,7 +39,7 @@ class video_options
 {
 public:
     video_options(const media_catalog& media, const std::vector<available_video>& videos)
-        : videos_(videos), firsts_(first_part_by_lesson(media)),
+        : videos_(videos), first_parts_(first_part_by_lesson(media)),
           proposed_(match_videos_by_title(media, videos)),
           lists_all_(videos.size() * media.structure.size() <= max_options)
     {
@@ -52,10 +52,10 @@ public:
     }
 
     std::size_t matched_count() const { return proposed_.size(); }
-    bool has_video(std::int64_t lesson) const { return firsts_.contains(lesson); }
+    bool has_video(std::int64_t lesson) const { return first_parts_.contains(lesson); }
     const media_part* video_of(std::int64_t lesson) const
     {
-        return has_video(lesson) ? firsts_.at(lesson) : nullptr;
+        return has_video(lesson) ? first_parts_.at(lesson) : nullptr;
     }
     bool is_matched(std::int64_t lesson) const { return proposed_.contains(lesson); }
 
@@ -63,7 +63,7 @@ public:
     {
         std::string chosen;
         auto out = nlohmann::json::array();
-        if (const auto own = firsts_.find(lesson); own != firsts_.end()) {
+        if (const auto own = first_parts_.find(lesson); own != first_parts_.end()) {
             const auto& m = *own->second;
             chosen = m.boom_media;
             labels_.emplace(chosen, m.title.empty() ? chosen : m.title); // if Boomstream does not list it
@@ -86,7 +86,7 @@ public:
 
 private:
     const std::vector<available_video>& videos_;
-    std::map<std::int64_t, const media_part*> firsts_;
+    std::map<std::int64_t, const media_part*> first_parts_;
     std::map<std::int64_t, std::string> proposed_;
     std::set<std::string> taken_;
     std::map<std::string, std::string> labels_; // by code
@@ -114,55 +114,55 @@ std::optional<available_video> parse_selected_video(const std::string& value, co
 
 } // namespace
 
-async::task<http::response> media_choice_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> media_choice_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id); // Boomstream is asked with the author's key
+    require_can_edit(viewer, id); // Boomstream is asked with the author's key
     const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
     const auto found = co_await fetch_project_videos(app, view);
 
-    const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, view.course, view.summary, "lessons", who);
+    const page_translator tr(app.pages, viewer);
+    auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
     data["media_path"] = path_of_media(id);
     if (!view.api_key)
-        data["wrong"] = tr.text(say("This course has no Boomstream API key yet."));
+        data["wrong"] = tr.text(msg("This course has no Boomstream API key yet."));
     else if (found.videos.empty())
         data["wrong"] = tr.text(found.problem ? problem_message(*found.problem)
-                                              : say("No videos found in this Boomstream project."));
+                                              : msg("No videos found in this Boomstream project."));
     video_options all(view.media, found.videos);
     auto& modules = data["modules"] = nlohmann::json::array();
-    std::size_t shown = 0;
-    std::size_t without = 0;
+    std::size_t lesson_count = 0;
+    std::size_t without_video_count = 0;
     for (const auto& lesson : view.media.structure) {
-        if (lesson.is_removed || ++shown > max_lessons_per_form)
+        if (lesson.is_removed || ++lesson_count > max_lessons_per_form)
             continue;
-        without += !all.has_video(lesson.id);
-        nlohmann::json one;
-        one["field"] = lesson_field_name(lesson.id);
-        one["lesson_title"] = numbered_lesson_title(lesson);
+        without_video_count += !all.has_video(lesson.id);
+        nlohmann::json item;
+        item["field"] = lesson_field_name(lesson.id);
+        item["lesson_title"] = numbered_lesson_title(lesson);
         const auto* video = all.video_of(lesson.id);
-        one["poster"] = video ? video->poster : "";
-        one["badge"] = video_badge_json(tr, video);
-        one["videos"] = all.options_for(lesson.id);
-        one["is_found"] = all.is_matched(lesson.id);
-        one["is_missing"] = !all.is_matched(lesson.id) && !all.has_video(lesson.id);
+        item["poster"] = video ? video->poster : "";
+        item["badge"] = video_badge_json(tr, video);
+        item["videos"] = all.options_for(lesson.id);
+        item["is_found"] = all.is_matched(lesson.id);
+        item["is_missing"] = !all.is_matched(lesson.id) && !all.has_video(lesson.id);
         if (modules.empty() || modules.back()["module_id"] != lesson.module_id)
             modules.push_back(
                 {{"module_id", lesson.module_id}, {"module_title", numbered_module_title(lesson)}});
-        modules.back()["lessons"].push_back(std::move(one));
+        modules.back()["lessons"].push_back(std::move(item));
     }
-    data["may_choose"] = !found.videos.empty() && shown > 0;
-    data["found"] = tr.text(say("Matched by title: {found} of {all}."),
-        {{"found", std::to_string(all.matched_count())}, {"all", std::to_string(without)}});
-    data["any_without"] = without > 0;
-    co_return render_admin_page(app, who, "/admin/courses", "video_selection", std::move(data));
+    data["may_choose"] = !found.videos.empty() && lesson_count > 0;
+    data["found"] = tr.text(msg("Matched by title: {found} of {all}."),
+        {{"found", std::to_string(all.matched_count())}, {"all", std::to_string(without_video_count)}});
+    data["any_without"] = without_video_count > 0;
+    co_return render_admin_page(app, viewer, "/admin/courses", "video_selection", std::move(data));
 }
 
-async::task<http::response> media_choice_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> media_choice_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request, form::signed_in_limits);
     const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return read_media_view(tx, app, id); });
@@ -173,8 +173,9 @@ async::task<http::response> media_choice_form(gateway& app, http::request& reque
             choices.emplace(lesson.id, parse_selected_video(*value, field));
     }
     submitted.reject_unread_fields();
-    auto text = media_table_text(page_translator(app.pages, who), apply_video_choices(view.media, choices));
-    co_return co_await preview_media_changes(app, who, id, std::move(text));
+    auto text =
+        media_table_text(page_translator(app.pages, viewer), apply_video_choices(view.media, choices));
+    co_return co_await preview_media_changes(app, viewer, id, std::move(text));
 }
 
 } // namespace coursegate::web_gateway

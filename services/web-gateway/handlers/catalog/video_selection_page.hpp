@@ -8,8 +8,8 @@
 namespace coursegate::web_gateway {
 
 // GET: asks Boomstream, and changes nothing
-async::task<http::response> media_choice_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> media_choice_page(gateway& app, http::request& request, const visitor& viewer);
 // POST: shows what the choice would change, as a pasted table does (media_import_pages.hpp)
-async::task<http::response> media_choice_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> media_choice_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -70,8 +70,8 @@ async::task<bool> send_backlog(client_stream& stream, std::optional<feed_positio
             stream.from = co_await stream.app.db.read_once(feed_end_cursor);
         for (const auto& row : page.rows)
             stream.enqueue(parse_feed_item(row));
-        const bool there = co_await send_pending(stream);
-        if (!there)
+        const bool is_connected = co_await send_pending(stream);
+        if (!is_connected)
             co_return false;
         if (page.rows.size() < static_cast<std::size_t>(replay_rows))
             co_return true;
@@ -82,44 +82,44 @@ async::task<bool> send_backlog(client_stream& stream, std::optional<feed_positio
 async::task<void> send_live(client_stream& stream)
 {
     const auto executor = co_await async::this_executor();
-    const auto me = std::make_shared<feed_reader::follower>(executor, stream.filter);
-    const feed_reader::scoped_follower seat(stream.app.feed, me, stream.from.after);
+    const auto follower = std::make_shared<feed_reader::follower>(executor, stream.filter);
+    const feed_reader::scoped_follower seat(stream.app.feed, follower, stream.from.after);
 
     // Read from the table what the shared reader handed to other followers while this client caught up.
     if (stream.from.after < seat.reader_at) {
-        const bool there = co_await send_backlog(stream, seat.reader_at);
-        if (!there)
+        const bool is_connected = co_await send_backlog(stream, seat.reader_at);
+        if (!is_connected)
             co_return;
     }
 
     auto last_sent = std::chrono::steady_clock::now() - stream.batch_window;
     auto last_write = std::chrono::steady_clock::now();
-    while (stream.out.is_open() && !me->is_overflowed) {
+    while (stream.out.is_open() && !follower->is_overflowed) {
         const auto now = std::chrono::steady_clock::now();
-        if (!me->items.empty() && now - last_sent >= stream.batch_window) {
-            while (!me->items.empty()) {
-                const auto item = me->items.front();
-                me->items.pop_front();
+        if (!follower->items.empty() && now - last_sent >= stream.batch_window) {
+            while (!follower->items.empty()) {
+                const auto item = follower->items.front();
+                follower->items.pop_front();
                 if (item->position > stream.from.after) // else we had read further than the shared reader
                     stream.enqueue(item);
             }
-            const bool there = co_await send_pending(stream);
-            if (!there)
+            const bool is_connected = co_await send_pending(stream);
+            if (!is_connected)
                 co_return;
             last_sent = last_write = now;
             continue;
         }
-        if (me->items.empty() && now - last_write >= feed_heartbeat) {
+        if (follower->items.empty() && now - last_write >= feed_heartbeat) {
             stream.from.advance_to(stream.app.feed.position()); // nothing up to there was for this client
             const auto bytes = stream.cursor_event();
-            const bool there = co_await stream.out.write(bytes);
-            if (!there)
+            const bool is_connected = co_await stream.out.write(bytes);
+            if (!is_connected)
                 co_return;
             last_write = now;
             continue;
         }
-        if (me->items.empty())
-            co_await me->arrived.wait_for(disconnect_check_interval);
+        if (follower->items.empty())
+            co_await follower->arrived.wait_for(disconnect_check_interval);
         else // sleep, so that new items do not wake us but join the batch
             co_await async::sleep_for(std::min<std::chrono::milliseconds>(
                 std::chrono::ceil<std::chrono::milliseconds>(last_sent + stream.batch_window - now),
@@ -155,10 +155,10 @@ async::task<void> follow_feed(gateway& app, http::stream_writer& out, feed_filte
     try {
         // Tells the client that the stream is open, and how soon to reconnect if it breaks.
         const auto opening = "retry: 1000\n: following the event log\n" + stream.cursor_event();
-        bool there = co_await out.write(opening);
-        if (there)
-            there = co_await send_backlog(stream, std::nullopt);
-        if (there)
+        bool is_connected = co_await out.write(opening);
+        if (is_connected)
+            is_connected = co_await send_backlog(stream, std::nullopt);
+        if (is_connected)
             co_await send_live(stream);
     }
     catch (const base::dependency_down& e) {

@@ -27,14 +27,14 @@ struct stream_params
 std::set<std::string> parse_event_types(const std::string& list)
 {
     std::set<std::string> out;
-    for (std::size_t at = 0; at <= list.size();) {
-        const auto comma = std::min(list.find(',', at), list.size());
-        const auto type = list.substr(at, comma - at);
+    for (std::size_t start = 0; start <= list.size();) {
+        const auto comma = std::min(list.find(',', start), list.size());
+        const auto type = list.substr(start, comma - start);
         if (type.empty() || type.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != type.npos)
             throw invalid(
                 "types", "Event types must be separated by commas, as in grant_issued,grant_failed.");
         out.insert(type);
-        at = comma + 1;
+        start = comma + 1;
     }
     return out;
 }
@@ -69,11 +69,11 @@ public:
         if (!may_see)
             co_return std::nullopt;
         std::string out;
-        for (const auto& one : items) {
+        for (const auto& record : items) {
             http::sse_event event;
-            event.id = to_string(one.cursor);
-            event.event = one.item->type;
-            event.data = one.item->data;
+            event.id = to_string(record.cursor);
+            event.event = record.item->type;
+            event.data = record.item->data;
             out += http::format_sse(event);
         }
         co_return out;
@@ -86,16 +86,18 @@ private:
         const auto now = std::chrono::steady_clock::now();
         if (!user_id_ || now - checked_at_ < std::chrono::seconds(1))
             co_return true;
-        const auto who =
+        const auto account =
             co_await app_.db.transact([&](db::transaction& tx) -> std::optional<authenticated_user> {
                 if (!api_key_hash_)
                     return find_authenticated_user(tx, *user_id_);
                 auto owner = find_api_key(tx, *api_key_hash_);
-                return owner && owner->scopes.contains(api_scope::read) ? std::optional(std::move(owner->who))
-                                                                        : std::nullopt;
+                return owner && owner->scopes.contains(api_scope::read)
+                           ? std::optional(std::move(owner->user))
+                           : std::nullopt;
             });
         checked_at_ = now;
-        co_return who && who->permissions(right::owner).viewable_courses() == allowed_.visible_courses;
+        co_return account &&
+            account->permissions(right::owner).viewable_courses() == allowed_.visible_courses;
     }
 
     gateway& app_;
@@ -122,9 +124,9 @@ async::task<http::response> grant_stream_route(gateway& app, api_call& call)
     });
 
     auto out = sse_response();
-    out.stream = [&app, filter = params.filter, from, key = call.api_key_hash, who = call.user_id,
+    out.stream = [&app, filter = params.filter, from, key = call.api_key_hash, user_id = call.user_id,
                      log = call.request.log](http::stream_writer& writer) -> async::task<void> {
-        raw_event_formatter formatter(app, key, who, filter);
+        raw_event_formatter formatter(app, key, user_id, filter);
         co_await follow_feed(app, writer, filter, from, formatter, api_batch_window, log);
     };
     co_return out;

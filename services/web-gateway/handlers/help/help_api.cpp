@@ -143,18 +143,18 @@ async::task<http::response> close_question_route(gateway& app, api_call& call)
     return answer_or_close(app, call, false);
 }
 
-async::task<http::response> own_questions_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> own_questions_route(gateway& app, http::request& request, const visitor& viewer)
 {
-    return list_questions(app, request, {.asker = who.user_id});
+    return list_questions(app, request, {.asker = viewer.user_id});
 }
 
-async::task<http::response> ask_question_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> ask_question_route(gateway& app, http::request& request, const visitor& viewer)
 {
     body_reader body(request);
     auto params = parse_new_question(body);
-    params.user_id = who.user_id;
+    params.user_id = viewer.user_id;
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await write_idempotently(
         app, request, by, [&](db::transaction& tx) { return create_question_response(tx, params); });
 }

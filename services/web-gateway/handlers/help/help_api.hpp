@@ -16,8 +16,8 @@ async::task<http::response> question_route(gateway& app, api_call& call);
 async::task<http::response> answer_question_route(gateway& app, api_call& call);
 async::task<http::response> close_question_route(gateway& app, api_call& call);
 
-async::task<http::response> own_questions_route(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> ask_question_route(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> own_questions_route(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> ask_question_route(gateway& app, http::request& request, const visitor& viewer);
 
 // For the bot. A person without an account gets the provisional one that a launch of the Mini App would make.
 async::task<http::response> ask_in_chat_route(gateway& app, api_call& call);

@@ -32,7 +32,7 @@ std::string failed_grant_path(const visible_lesson& lesson)
         if (grant.state == courses::grant_state::failed)
             cause = grant.provider_reason.value_or("");
     return "/admin/problems/failures?course=" + std::to_string(lesson.trail.course.id) +
-           (lesson.at == stage::needs_author ? "&for=person" : "&for=itself") +
+           (lesson.stage == stage::needs_author ? "&for=person" : "&for=itself") +
            "&reason=" + base::percent_encode(cause);
 }
 
@@ -43,50 +43,50 @@ remedy_button remedy_button_of(
                lesson_id = std::to_string(lesson.trail.lesson.id);
     const auto student_url = student_page_path(asker), course_url = path_of_course(lesson.trail.course.id);
     const auto lesson_url = course_url + "/lessons/" + lesson_id;
-    switch (remedy_for(lesson.trail, lesson.at)) {
+    switch (remedy_for(lesson.trail, lesson.stage)) {
     case access_remedy::none:
         break;
     case access_remedy::preview:
-        return {say("Preview"), right::course, lesson_url + "/preview", true};
+        return {msg("Preview"), right::course, lesson_url + "/preview", true};
     case access_remedy::unlock:
-        return {say("Unlock lesson"), right::students, student_url + "/lessons", true,
+        return {msg("Unlock lesson"), right::students, student_url + "/lessons", true,
             {{"course", course_id}, {"lesson-" + lesson_id, "on"}, {"what", "open"},
-                {"reason", tr.text(say("in reply to a question"))},
+                {"reason", tr.text(msg("in reply to a question"))},
                 {"once", base::to_string(base::new_uuid())}}};
     case access_remedy::review_student:
-        return {say("Change access"), right::students,
+        return {msg("Change access"), right::students,
             student_url + "?course=" + course_id + "&lesson=" + lesson_id};
     case access_remedy::reopen_course:
-        return {say("Reopen course"), right::students, student_url + "/courses/" + course_id + "/closure"};
+        return {msg("Reopen course"), right::students, student_url + "/courses/" + course_id + "/closure"};
     case access_remedy::allow_devices:
-        return {say("Allow more devices"), right::students, "/admin/problems/devices", true,
+        return {msg("Allow more devices"), right::students, "/admin/problems/devices", true,
             {{"user", base::to_string(asker)}, {"course", course_id}}};
     case access_remedy::add_video:
-        return {say("Add video"), right::course, lesson_url + "/video"};
+        return {msg("Add video"), right::course, lesson_url + "/video"};
     case access_remedy::replace_video:
-        return {say("Replace"), right::course, lesson_url + "/video"};
+        return {msg("Replace"), right::course, lesson_url + "/video"};
     case access_remedy::add_to_subscription: // the lesson's row says what this does before it offers it
-        return {say("Add to subscription"), right::course,
+        return {msg("Add to subscription"), right::course,
             path_of_lesson_row(lesson.trail.course.id, lesson.trail.lesson.id)};
     case access_remedy::edit_rule:
-        return {say("Edit rule"), right::course, course_url + "/rules?place=lesson:" + lesson_id};
+        return {msg("Edit rule"), right::course, course_url + "/rules?place=lesson:" + lesson_id};
     case access_remedy::edit_settings:
-        return {say("Open settings"), right::course, course_url + "/settings"};
+        return {msg("Open settings"), right::course, course_url + "/settings"};
     case access_remedy::resume_course:
-        return {say("Resume course"), right::course, course_url + "/resume", true, {{"action", "resume"}}};
+        return {msg("Resume course"), right::course, course_url + "/resume", true, {{"action", "resume"}}};
     case access_remedy::review_failure:
-        return {say("Fix"), right::students, failed_grant_path(lesson)};
+        return {msg("Fix"), right::students, failed_grant_path(lesson)};
     }
     return {};
 }
 
 nlohmann::json lesson_diagnosis_json(
-    const texts::localizer& tr, const visitor& who, const base::uuid& asker, const visible_lesson& lesson)
+    const texts::localizer& tr, const visitor& viewer, const base::uuid& asker, const visible_lesson& lesson)
 {
     const auto day = [&](base::time_point at) { return tr.format_day(at); };
-    nlohmann::json out{{"sentence", courses::explain_access(tr, lesson.trail, lesson.at, day).sentence}};
+    nlohmann::json out{{"sentence", courses::explain_access(tr, lesson.trail, lesson.stage, day).sentence}};
     const auto button = remedy_button_of(tr, asker, lesson);
-    if (button.label.empty() || !rights_of(who, button.needs).can_edit(lesson.trail.course.id))
+    if (button.label.empty() || !rights_of(viewer, button.needs).can_edit(lesson.trail.course.id))
         return out;
     out["button"] = {{"label", tr.text(button.label)}, {"path", button.path}, {"is_form", button.is_form}};
     for (const auto& [name, value] : button.fields)
@@ -97,19 +97,19 @@ nlohmann::json lesson_diagnosis_json(
 } // namespace
 
 nlohmann::json question_diagnosis_json(
-    db::transaction& tx, const texts::localizer& tr, const visitor& who, const question_thread& question)
+    db::transaction& tx, const texts::localizer& tr, const visitor& viewer, const question_thread& question)
 {
     nlohmann::json out;
     if (!question.lesson_id) // the state of a guessed lesson would mislead the person who answers
         return out;
-    const auto view = load_scoped_student_view(tx, rights_of(who), question.user_id);
+    const auto view = load_scoped_student_view(tx, rights_of(viewer), question.user_id);
     for (const auto& enrolled_course : view.courses) {
         if (enrolled_course.course.id != question.course_id)
             continue;
         const auto lesson_id = courses::lesson_or_successor(*enrolled_course.syllabus, *question.lesson_id);
         const auto diagnose = [&](const visible_lesson& lesson) {
             if (lesson.trail.lesson.id == lesson_id)
-                out = lesson_diagnosis_json(tr, who, question.user_id, lesson);
+                out = lesson_diagnosis_json(tr, viewer, question.user_id, lesson);
         };
         for_each_lesson(view, enrolled_course, diagnose, lesson_id);
     }

@@ -56,12 +56,12 @@ constexpr std::string_view questions_entry_path = "/admin/questions";
 constexpr std::string_view questions_kind = "questions"; // in accounts.v_today
 
 std::int64_t count_agenda_items(
-    const menu_state& state, std::string_view kind, const site::staff_rights& may, bool to_change)
+    const menu_state& state, std::string_view kind, const site::staff_rights& rights, bool to_change)
 {
     std::int64_t count = 0;
     for (const auto& row : state.rows)
-        if (row.kind == kind && row.is_visible_to(may, to_change))
-            count += row.n;
+        if (row.kind == kind && row.is_visible_to(rights, to_change))
+            count += row.count;
     return count;
 }
 
@@ -71,20 +71,20 @@ struct menu_badge
     bool is_critical = false;
 };
 
-menu_badge badge_of(const gateway& app, const site::visitor& who, std::string_view path)
+menu_badge badge_of(const gateway& app, const site::visitor& viewer, std::string_view path)
 {
     if (!app.menu || (path != questions_entry_path && path != health_path))
         return {};
-    const auto may = rights_of(who, site::right::students);
+    const auto rights = rights_of(viewer, site::right::students);
     if (path == questions_entry_path)
-        return {count_agenda_items(*app.menu, questions_kind, may, true)};
+        return {count_agenda_items(*app.menu, questions_kind, rights, true)};
     menu_badge out;
     for (const auto& entry : app.navigation)
-        if (entry.place == menu_location::health && may_open_menu_entry(who, entry))
+        if (entry.place == menu_location::health && may_open_menu_entry(viewer, entry))
             out.count += count_agenda_items(
-                *app.menu, entry.only_with, rights_of(who, entry.needs), entry.open_to != audience::staff);
+                *app.menu, entry.only_with, rights_of(viewer, entry.needs), entry.open_to != audience::staff);
     out.is_critical = out.count > 0;
-    const auto readers = faults::readers_for_rights(may);
+    const auto readers = faults::readers_for_rights(rights);
     std::vector<faults::fault> visible;
     for (const auto& problem : app.menu->problems)
         if (faults::is_visible_to(problem, readers))
@@ -96,15 +96,16 @@ menu_badge badge_of(const gateway& app, const site::visitor& who, std::string_vi
     return out;
 }
 
-bool is_active_entry(std::string_view here, std::string_view path)
+bool is_active_entry(std::string_view current_path, std::string_view path)
 {
-    return here == path || (path != "/admin" && here.starts_with(path) && here[path.size()] == '/');
+    return current_path == path ||
+           (path != "/admin" && current_path.starts_with(path) && current_path[path.size()] == '/');
 }
 
 nlohmann::json entry_link(
-    const gateway& app, const site::visitor& who, const navigation_entry& entry, const std::string& query)
+    const gateway& app, const site::visitor& viewer, const navigation_entry& entry, const std::string& query)
 {
-    return {{"link_path", entry.path + query}, {"link_title", app.pages.text(who.language, entry.title)}};
+    return {{"link_path", entry.path + query}, {"link_title", app.pages.text(viewer.language, entry.title)}};
 }
 
 } // namespace
@@ -113,63 +114,66 @@ std::vector<navigation_entry> all_menu_entries(const gateway& app)
 {
     using site::right;
     using enum menu_location;
-    std::vector<navigation_entry> out{builtin_entry("/admin", say("Today"), right::member, today),
-        builtin_entry("/admin/grants", say("Video unlocks"), right::students, today),
-        builtin_entry("/admin/students", say("Contacts"), right::students, contacts),
-        builtin_entry(questions_entry_path, say("Questions"), right::students, contacts),
-        builtin_entry("/admin/courses", say("Courses"), right::member, courses),
-        builtin_entry("/admin/analytics", say("Analytics"), right::students, analytics),
-        builtin_entry("/admin/school", say("School"), right::owner, settings, audience::authors),
-        builtin_entry("/admin/faq", say("FAQ"), right::course, settings, audience::authors),
-        builtin_entry("/profile/api-keys", say("API keys"), right::owner, settings)};
+    std::vector<navigation_entry> out{builtin_entry("/admin", msg("Today"), right::member, today),
+        builtin_entry("/admin/grants", msg("Video unlocks"), right::students, today),
+        builtin_entry("/admin/students", msg("Contacts"), right::students, contacts),
+        builtin_entry(questions_entry_path, msg("Questions"), right::students, contacts),
+        builtin_entry("/admin/courses", msg("Courses"), right::member, courses),
+        builtin_entry("/admin/analytics", msg("Analytics"), right::students, analytics),
+        builtin_entry("/admin/school", msg("School"), right::owner, settings, audience::authors),
+        builtin_entry("/admin/faq", msg("FAQ"), right::course, settings, audience::authors),
+        builtin_entry("/profile/api-keys", msg("API keys"), right::owner, settings)};
     out.insert(out.end(), app.navigation.begin(), app.navigation.end());
-    out.push_back(builtin_entry("/admin/audit-log", say("Audit log"), right::owner, settings));
-    out.push_back(builtin_entry(health_path, say("Health"), right::students, today));
+    out.push_back(builtin_entry("/admin/audit-log", msg("Audit log"), right::owner, settings));
+    out.push_back(builtin_entry(health_path, msg("Health"), right::students, today));
     return out;
 }
 
-bool may_open_menu_entry(const site::visitor& who, const navigation_entry& entry)
+bool may_open_menu_entry(const site::visitor& viewer, const navigation_entry& entry)
 {
     switch (entry.open_to) {
     case audience::staff:
-        return rights_of(who, entry.needs).is_staff();
+        return rights_of(viewer, entry.needs).is_staff();
     case audience::authors:
-        return rights_of(who, entry.needs).can_edit_any();
+        return rights_of(viewer, entry.needs).can_edit_any();
     case audience::admins:
-        return who.has_role(site::role::admin);
+        return viewer.has_role(site::role::admin);
     default:
         return false;
     }
 }
 
-nlohmann::json admin_layout_data(const gateway& app, const site::visitor& who, std::string_view here)
+nlohmann::json admin_layout_data(
+    const gateway& app, const site::visitor& viewer, std::string_view current_path)
 {
     if (app.menu)
         app.menu->was_shown = true;
     std::map<menu_location, nlohmann::json> links;
     std::optional<menu_location> current_place;
     for (const auto& entry : all_menu_entries(app)) {
-        if (!may_open_menu_entry(who, entry))
+        if (!may_open_menu_entry(viewer, entry))
             continue;
-        const auto badge = badge_of(app, who, entry.path);
+        const auto badge = badge_of(app, viewer, entry.path);
         const bool is_alarm = entry.path == health_path && badge.count > 0;
-        const bool is_here = entry.place != menu_location::create && entry.place != menu_location::course &&
-                             is_active_entry(here, entry.path);
-        if (is_here)
+        const bool is_current = entry.place != menu_location::create &&
+                                entry.place != menu_location::course &&
+                                is_active_entry(current_path, entry.path);
+        if (is_current)
             current_place = entry.place;
-        links[entry.place].push_back(
-            {{"path", entry.path}, {"name", app.pages.text(who.language, entry.title)}, {"chosen", is_here},
-                {"is_alarm", is_alarm}, {"count", badge.count > 0 ? std::to_string(badge.count) : ""},
-                {"tone", badge.is_critical ? "bad"
-                         : is_alarm        ? "moving"
-                                           : ""}});
+        links[entry.place].push_back({{"path", entry.path},
+            {"name", app.pages.text(viewer.language, entry.title)}, {"chosen", is_current},
+            {"is_alarm", is_alarm}, {"count", badge.count > 0 ? std::to_string(badge.count) : ""},
+            {"tone", badge.is_critical ? "bad"
+                     : is_alarm        ? "moving"
+                                       : ""}});
     }
     nlohmann::json out{{"wide", true}, {"in_settings", current_place == menu_location::settings},
         {"settings_entries", links[menu_location::settings]},
         {"create_entries", links[menu_location::create]},
         {"can_create", !links[menu_location::create].empty()}};
-    out["initials"] = initials_of(who.first_name.empty() ? site::name_or_email(who.last_name, who.email)
-                                                         : who.first_name + " " + who.last_name);
+    out["initials"] =
+        initials_of(viewer.first_name.empty() ? site::name_or_email(viewer.last_name, viewer.email)
+                                              : viewer.first_name + " " + viewer.last_name);
     for (const auto& [place, icon] : menu_groups) {
         const auto& pages = links[place];
         if (pages.empty())
@@ -181,22 +185,23 @@ nlohmann::json admin_layout_data(const gateway& app, const site::visitor& who, s
         group["group_pages"] = nlohmann::json(pages.begin() + 1, pages.end());
         out["menu_entries"].push_back(std::move(group));
         // Deeper pages have tabs or a link back of their own.
-        if (pages.size() > 1 && std::ranges::any_of(pages, [&](const auto& p) { return p["path"] == here; }))
+        if (pages.size() > 1 &&
+            std::ranges::any_of(pages, [&](const auto& p) { return p["path"] == current_path; }))
             out["section_links"] = {{"section_pages", pages}};
     }
     return out;
 }
 
-nlohmann::json course_tabs(const gateway& app, const site::visitor& who, std::int64_t course_id)
+nlohmann::json course_tabs(const gateway& app, const site::visitor& viewer, std::int64_t course_id)
 {
     auto out = nlohmann::json::array();
     for (const auto& entry : app.navigation) {
-        if (entry.place != menu_location::course || !may_open_menu_entry(who, entry))
+        if (entry.place != menu_location::course || !may_open_menu_entry(viewer, entry))
             continue;
-        const auto permissions = rights_of(who, entry.needs);
+        const auto permissions = rights_of(viewer, entry.needs);
         if (entry.open_to == audience::staff ? permissions.can_view(course_id)
                                              : permissions.can_edit(course_id))
-            out.push_back(entry_link(app, who, entry, "?course=" + std::to_string(course_id)));
+            out.push_back(entry_link(app, viewer, entry, "?course=" + std::to_string(course_id)));
     }
     return out;
 }

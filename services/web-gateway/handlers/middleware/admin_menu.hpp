@@ -25,15 +25,16 @@ inline constexpr std::string_view health_path = "/admin/problems";
 std::vector<slices::navigation_entry> all_menu_entries(const gateway& app);
 
 // Whether the entry's route lets this person in. False for the entries of students.
-bool may_open_menu_entry(const site::visitor& who, const slices::navigation_entry& entry);
+bool may_open_menu_entry(const site::visitor& viewer, const slices::navigation_entry& entry);
 
 // The data of an admin page's layout, for templates/staff_menu.part.html and section_links.part.html. The entry that
-// contains the path `here` is marked.
-nlohmann::json admin_layout_data(const gateway& app, const site::visitor& who, std::string_view here);
+// contains the path `current_path` is marked.
+nlohmann::json admin_layout_data(
+    const gateway& app, const site::visitor& viewer, std::string_view current_path);
 
 // The links that other daemons add to a course's tabs, as far as this person may open them: a list of
 // {link_path, link_title}.
-nlohmann::json course_tabs(const gateway& app, const site::visitor& who, std::int64_t course_id);
+nlohmann::json course_tabs(const gateway& app, const site::visitor& viewer, std::int64_t course_id);
 
 // The problems of all readers, as refresh_menu_state() has last read them; nullptr before that.
 const std::vector<faults::fault>* cached_problems(const gateway& app);

@@ -29,20 +29,20 @@ std::string traceparent_of(const http::request& request)
     return std::all_of(header->begin(), header->end(), fits) ? *header : std::string();
 }
 
-staff_member staff_member_of(const std::optional<key_caller>& key, right needed)
+staff_member staff_member_of(const std::optional<key_caller>& key, right required_right)
 {
     if (!key)
         return {all_rights(), "admin-token"};
     if (key->acts_as_itself)
         return {staff_rights{}, key->daemon};
-    const auto& who = key->owner.who;
-    staff_member out{who.permissions(needed), audit_user_name(who.user_id), who.user_id};
+    const auto& owner = key->owner.user;
+    staff_member out{owner.permissions(required_right), audit_user_name(owner.user_id), owner.user_id};
     out.is_key = true;
-    out.is_only_member = !who.permissions(right::owner).is_staff();
+    out.is_only_member = !owner.permissions(right::owner).is_staff();
     return out;
 }
 
-visitor visitor_of(const std::optional<key_caller>& key, const actor& by)
+visitor viewer_of(const std::optional<key_caller>& key, const actor& by)
 {
     visitor out;
     if (!key) {
@@ -54,18 +54,18 @@ visitor visitor_of(const std::optional<key_caller>& key, const actor& by)
         out.program = key->daemon;
         return out;
     }
-    out = visitor_of(key->owner.who);
+    out = viewer_of(key->owner.user);
     out.api_key_id = by.api_key_id;
     out.scopes.insert(key->owner.scopes.begin(), key->owner.scopes.end());
-    out.through = by.through;
+    out.via_daemon = by.via_daemon;
     return out;
 }
 
-api_call make_api_call(const std::optional<key_caller>& key, http::request& request, right needed)
+api_call make_api_call(const std::optional<key_caller>& key, http::request& request, right required_right)
 {
     api_call out{request, {}, {}};
-    out.staff = staff_member_of(key, needed);
-    out.by.who = out.staff.name;
+    out.staff = staff_member_of(key, required_right);
+    out.by.principal = out.staff.name;
     out.by.request_id = request.request_id;
     out.by.traceparent = traceparent_of(request);
     out.by.address = request.remote_address;
@@ -76,7 +76,7 @@ api_call make_api_call(const std::optional<key_caller>& key, http::request& requ
         if (key->acts_as_itself)
             out.daemon = key->daemon;
         else
-            out.by.through = key->daemon;
+            out.by.via_daemon = key->daemon;
     }
     else if (key) {
         out.by.api_key_id = key->owner.key_id;
@@ -87,23 +87,23 @@ api_call make_api_call(const std::optional<key_caller>& key, http::request& requ
     }
     else if (actor)
         out.by.on_behalf_of = validate_line(*actor, "X-Actor", 100, 1);
-    out.who = visitor_of(key, out.by);
-    out.who.route_needs = needed;
+    out.viewer = viewer_of(key, out.by);
+    out.viewer.route_needs = required_right;
     return out;
 }
 
-request_error forbidden(std::string why)
+request_error forbidden(std::string message)
 {
-    return request_error(error_kind::forbidden, slug::forbidden, std::move(why));
+    return request_error(error_kind::forbidden, slug::forbidden, std::move(message));
 }
 
-std::string missing_permission_message(const visitor& who)
+std::string missing_permission_message(const visitor& viewer)
 {
-    if (who.teams.empty())
+    if (viewer.teams.empty())
         return "A staff role is required: author, support, ops, or admin.";
-    if (who.route_needs == right::owner)
+    if (viewer.route_needs == right::owner)
         return "Only the course author can do this, not team members.";
-    return "This requires the \"" + std::string(slices::to_string(who.route_needs)) +
+    return "This requires the \"" + std::string(slices::to_string(viewer.route_needs)) +
            "\" permission on the course team.";
 }
 
@@ -129,7 +129,7 @@ void authorize_call(const route_policy& policy, const api_call& call, const std:
     if (policy.access == access_level::any_user)
         return;
     if (!call.staff.rights.is_staff())
-        throw forbidden(missing_permission_message(call.who));
+        throw forbidden(missing_permission_message(call.viewer));
     if (policy.access == access_level::any_staff)
         return;
     const auto course_id = path_id(call.request, "course_id");
@@ -141,11 +141,11 @@ void authorize_call(const route_policy& policy, const api_call& call, const std:
         require_can_edit(call.staff.rights, course_id, "course_id");
 }
 
-request_error unauthorized_error(bool brought_something)
+request_error unauthorized_error(bool has_credentials)
 {
     return request_error(error_kind::unauthorized, slug::unauthorized,
-        brought_something ? "Invalid or expired token or API key."
-                          : "Authentication required. Send the header Authorization: Bearer <token>.");
+        has_credentials ? "Invalid or expired token or API key."
+                        : "Authentication required. Send the header Authorization: Bearer <token>.");
 }
 
 // Some handlers have their own, more detailed dry run. The others refuse the field "dry_run" before they do anything,
@@ -212,7 +212,8 @@ async::task<http::response> authenticate_and_run(gateway& app, http::request& re
             co_return too_many_requests(*left);
     }
     auto call = make_api_call(key, request, policy.team_permission);
-    add_caller_to_log(request, call.by.through ? call.by.who + " by " + *call.by.through : call.by.who);
+    add_caller_to_log(
+        request, call.by.via_daemon ? call.by.principal + " by " + *call.by.via_daemon : call.by.principal);
     authorize_call(policy, call, key);
     const user_limits::work respond = [&] { return run_with_dry_run_support(app, call, policy, handler); };
     if (call.user_id)
@@ -220,7 +221,7 @@ async::task<http::response> authenticate_and_run(gateway& app, http::request& re
             handler.limit_key(caller_limit_key(call)), request, respond, handler.is_long_poll());
     if (handler.is_long_poll()) // its daemon limits how many wait
         co_return co_await respond();
-    co_return co_await app.user_limits.run_for_program(handler.limit_key(call.by.who), respond);
+    co_return co_await app.user_limits.run_for_program(handler.limit_key(call.by.principal), respond);
 }
 
 async::task<std::optional<body_sender>> find_api_sender(
@@ -237,7 +238,7 @@ async::task<std::optional<body_sender>> find_api_sender(
         const auto key = co_await identify_key_caller(app, request);
         if (key) {
             const auto call = make_api_call(key, request, policy.team_permission);
-            out.name = call.by.who;
+            out.name = call.by.principal;
             authorize_call(policy, call, key);
             out.name = call.user_id ? caller_limit_key(call) : call.daemon;
         }

@@ -25,7 +25,7 @@ struct api_call
     std::optional<std::string> api_key_hash{}; // nothing for the admin token and for daemons
     std::optional<base::uuid> user_id{};       // the key's owner, or the person a daemon acts for
     std::string daemon{};                      // set if a daemon acts for itself
-    visitor who{};                             // the caller, as passed on to daemons behind web-gateway
+    visitor viewer{};                          // the caller, as passed on to daemons behind web-gateway
     bool is_dry_run = false;                   // write_idempotently() reports its changes and rolls back
 };
 

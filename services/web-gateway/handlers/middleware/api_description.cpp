@@ -6,15 +6,15 @@
 
 namespace coursegate::web_gateway {
 
-std::string enabled_api_description(std::string_view whole)
+std::string enabled_api_description(std::string_view description)
 {
     constexpr std::string_view begin_marker = "# module ";
     std::string out;
-    out.reserve(whole.size());
+    out.reserve(description.size());
     bool is_served = true;
-    while (!whole.empty()) {
-        const auto text = whole.substr(0, whole.find('\n'));
-        whole.remove_prefix(std::min(text.size() + 1, whole.size()));
+    while (!description.empty()) {
+        const auto text = description.substr(0, description.find('\n'));
+        description.remove_prefix(std::min(text.size() + 1, description.size()));
         const auto trimmed = text.substr(std::min(text.find_first_not_of(' '), text.size()));
         if (trimmed.starts_with(begin_marker))
             is_served = slices::is_enabled(trimmed.substr(begin_marker.size()));

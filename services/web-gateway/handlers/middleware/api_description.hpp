@@ -9,7 +9,7 @@
 namespace coursegate::web_gateway {
 
 // Removes the lines of disabled modules from a document that proto-schemas/http/merge has written.
-std::string enabled_api_description(std::string_view whole);
+std::string enabled_api_description(std::string_view description);
 
 // The built-in files, with the API description of the modules that are enabled at the first call.
 site::files served_files();

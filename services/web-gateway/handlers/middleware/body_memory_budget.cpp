@@ -25,8 +25,8 @@ struct body_budget::memory_pool : std::enable_shared_from_this<memory_pool>
     // A request that waits for capacity. It stays in the queue for its lifetime.
     struct waiter
     {
-        waiter(memory_pool& in, std::string from, std::size_t size)
-            : queue(in.queue), network(std::move(from)), bytes(size)
+        waiter(memory_pool& pool, std::string from, std::size_t size)
+            : queue(pool.queue), network(std::move(from)), bytes(size)
         {
             queue.push_back(this);
         }
@@ -43,9 +43,9 @@ struct body_budget::memory_pool : std::enable_shared_from_this<memory_pool>
 
     bool fits(const waiter& request) const
     {
-        const auto theirs = used_by.find(request.network);
+        const auto network_usage = used_by.find(request.network);
         return used + request.bytes <= limit.total &&
-               (theirs == used_by.end() || theirs->second + request.bytes <= limit.per_network);
+               (network_usage == used_by.end() || network_usage->second + request.bytes <= limit.per_network);
     }
 
     async::wait_queue::grant acquire(const waiter& request)
@@ -87,24 +87,24 @@ async::task<std::shared_ptr<void>> body_budget::reserve(
 {
     const bool is_file = bytes > max_form_bytes;
     const auto all = is_file ? file_memory_ : form_memory_;
-    const auto held = std::make_shared<body_reservation>();
+    const auto reservation = std::make_shared<body_reservation>();
     if (!sender.empty()) {
         auto& slots = is_file ? files_ : forms_;
-        held->slot = co_await slots.acquire(sender);
+        reservation->slot = co_await slots.acquire(sender);
         const auto pause = bandwidth_.reserve(sender, bytes, bandwidth_limiter::clock::now());
         if (pause.count() > 0)
             co_await async::sleep_for(pause);
     }
     const auto executor = co_await async::this_executor();
     const auto deadline = std::chrono::steady_clock::now() + wait_timeout_;
-    memory_pool::waiter mine(*all, std::move(network), bytes);
-    if (all->fits(mine))
-        held->memory = all->acquire(mine);
+    memory_pool::waiter waiter(*all, std::move(network), bytes);
+    if (all->fits(waiter))
+        reservation->memory = all->acquire(waiter);
     else
-        held->memory = co_await mine.waiting.wait(executor, deadline);
-    if (!held->memory)
+        reservation->memory = co_await waiter.waiting.wait(executor, deadline);
+    if (!reservation->memory)
         throw async::busy("request body memory limit reached");
-    co_return held;
+    co_return reservation;
 }
 
 } // namespace coursegate::web_gateway

@@ -74,9 +74,9 @@ bool may_act_for_user(const gateway& app, const slices::slice& daemon, const aut
     return false;
 }
 
-request_error daemon_forbidden_error(std::string why)
+request_error daemon_forbidden_error(std::string message)
 {
-    return request_error(error_kind::forbidden, slug::forbidden, std::move(why));
+    return request_error(error_kind::forbidden, slug::forbidden, std::move(message));
 }
 
 } // namespace
@@ -117,7 +117,7 @@ async::task<std::optional<key_caller>> find_daemon_caller(
         throw daemon_forbidden_error("This service cannot act on behalf of this user.");
     if (declared->as == slices::acting_as::student)
         person->clear_permissions();
-    out.owner.who = std::move(*person);
+    out.owner.user = std::move(*person);
     co_return out;
 }
 

@@ -10,17 +10,17 @@
 namespace coursegate::web_gateway {
 
 // The data for the layout around an error: the admin area's layout for staff below /admin, else none.
-nlohmann::json error_layout_data(const gateway& app, const http::request& request, const visitor& who);
+nlohmann::json error_layout_data(const gateway& app, const http::request& request, const visitor& viewer);
 
 // The page for an error that the handler has not shown itself.
 http::response render_error_page(
-    const gateway& app, const http::request& request, const visitor& who, const request_error& error);
+    const gateway& app, const http::request& request, const visitor& viewer, const request_error& error);
 
 // Takes a handler's `response`. Below /admin, the error page for 403 and 404 becomes a page that names who can help.
 // Any other 4xx page in answer to a form gets the form refilled (site/form_refill.hpp). Other responses pass
 // unchanged.
 async::task<http::response> enrich_error_page(
-    gateway& app, const http::request& request, const visitor& who, http::response response);
+    gateway& app, const http::request& request, const visitor& viewer, http::response response);
 
 // For a 404 that was made before anybody looked at the session: an unknown path, or a page that is open to all.
 // Replaces `response` for a signed-in browser. Throws nothing.

@@ -52,9 +52,9 @@ struct fair_queue::impl : std::enable_shared_from_this<impl>
 
     void erase_if_idle(const std::string& name)
     {
-        const auto at = callers.find(name);
-        if (at != callers.end() && at->second.running == 0 && at->second.waiting.empty())
-            callers.erase(at);
+        const auto it = callers.find(name);
+        if (it != callers.end() && it->second.running == 0 && it->second.waiting.empty())
+            callers.erase(it);
     }
 
     // Without a global limit, a released permit can only go to the same caller.
@@ -88,15 +88,15 @@ fair_queue::fair_queue(const limits& config) : impl_(std::make_shared<impl>(conf
 async::task<fair_queue::permit> fair_queue::acquire(std::string caller, bool goes_first)
 {
     const auto all = impl_;
-    auto& mine = *all->callers.try_emplace(caller).first;
-    if (all->has_capacity(mine.second))
-        co_return permit(all->grant_permit(mine));
+    auto& entry = *all->callers.try_emplace(caller).first;
+    if (all->has_capacity(entry.second))
+        co_return permit(all->grant_permit(entry));
     const impl::wait_guard here{*all, caller};
-    if (mine.second.waiting.size() >= all->config.max_waiting)
+    if (entry.second.waiting.size() >= all->config.max_waiting)
         throw async::busy("too many queued requests from one caller");
     const auto executor = co_await async::this_executor();
     const auto deadline = std::chrono::steady_clock::now() + all->config.wait_timeout;
-    auto granted = co_await mine.second.waiting.wait(executor, deadline, goes_first);
+    auto granted = co_await entry.second.waiting.wait(executor, deadline, goes_first);
     if (!granted)
         throw async::busy("timed out waiting for earlier requests from the same caller");
     co_return permit(std::move(granted));

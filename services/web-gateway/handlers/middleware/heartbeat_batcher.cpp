@@ -8,15 +8,15 @@ heartbeat_batcher::heartbeat_batcher(async::executor ex, db::pool& db, const bas
     : batcher_(std::move(ex), 200,
           [&db, &keys](std::vector<std::shared_ptr<heartbeat_report>> beats) -> async::task<void> {
               std::vector<heartbeat_report*> each;
-              for (const auto& one : beats)
-                  each.push_back(one.get());
+              for (const auto& report : beats)
+                  each.push_back(report.get());
               co_await db.transact([&](db::transaction& tx) { record_heartbeats(tx, keys, each); });
           })
 {}
 
-async::task<void> heartbeat_batcher::record(std::shared_ptr<heartbeat_report> one)
+async::task<void> heartbeat_batcher::record(std::shared_ptr<heartbeat_report> report)
 {
-    co_await batcher_.add(std::move(one));
+    co_await batcher_.add(std::move(report));
 }
 
 } // namespace coursegate::web_gateway

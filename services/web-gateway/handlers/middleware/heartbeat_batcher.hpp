@@ -19,7 +19,7 @@ public:
 
     // Stores the report and fills in the results of record_heartbeats. After a crash before COMMIT, the next report
     // repeats the progress. If a crash follows COMMIT, that repetition adds nothing.
-    async::task<void> record(std::shared_ptr<heartbeat_report> one);
+    async::task<void> record(std::shared_ptr<heartbeat_report> report);
 
 private:
     // Without batches, 2 cores store 2,000 reports a second instead of 6,000 to 11,000.

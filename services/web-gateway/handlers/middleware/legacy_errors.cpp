@@ -34,11 +34,11 @@ void convert_to_legacy_error(http::response& response)
 {
     if (response.status < 400)
         return;
-    const auto ours = nlohmann::json::parse(response.body, nullptr, false);
-    const bool has_sentence = ours.contains("message") && ours["message"].is_string();
-    nlohmann::ordered_json theirs{{"success", false}};
-    theirs["error"] = has_sentence ? ours["message"].get<std::string>() : "The request was rejected.";
-    response.body = theirs.dump();
+    const auto original = nlohmann::json::parse(response.body, nullptr, false);
+    const bool has_sentence = original.contains("message") && original["message"].is_string();
+    nlohmann::ordered_json legacy{{"success", false}};
+    legacy["error"] = has_sentence ? original["message"].get<std::string>() : "The request was rejected.";
+    response.body = legacy.dump();
     response.headers.set("Content-Type", "application/json");
 }
 

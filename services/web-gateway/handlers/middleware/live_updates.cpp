@@ -20,10 +20,10 @@ metrics::gauge& pages_gauge()
 
 template <class Key>
 void remove_from_index(
-    std::multimap<Key, live_pages::page*>& from, const Key& key, const live_pages::page* what)
+    std::multimap<Key, live_pages::page*>& from, const Key& key, const live_pages::page* page)
 {
     const auto [begin, end] = from.equal_range(key);
-    const auto found = std::find_if(begin, end, [&](const auto& one) { return one.second == what; });
+    const auto found = std::find_if(begin, end, [&](const auto& entry) { return entry.second == page; });
     if (found != end)
         from.erase(found);
 }
@@ -75,9 +75,9 @@ void live_pages::notify(const std::optional<base::uuid>& user_id,
     }
     const bool changes_ids = event_type == "account_linked" || event_type == "student_enrolled";
     const auto ring = [changes_ids](const auto& pages, const auto& id) {
-        for (auto [at, end] = pages.equal_range(id); at != end; ++at) {
-            at->second->needs_resync = at->second->needs_resync || changes_ids;
-            at->second->wake();
+        for (auto [it, end] = pages.equal_range(id); it != end; ++it) {
+            it->second->needs_resync = it->second->needs_resync || changes_ids;
+            it->second->wake();
         }
     };
     if (user_id)
@@ -154,9 +154,9 @@ live_pages::page::page(live_pages& all, const base::uuid& user, const base::uuid
 {
     auto& pages = registry_.by_user_;
     std::vector<page*> others;
-    for (auto [at, end] = pages.equal_range(user); at != end; ++at)
-        if (at->second->closed_by == close_reason::none)
-            others.push_back(at->second);
+    for (auto [it, end] = pages.equal_range(user); it != end; ++it)
+        if (it->second->closed_by == close_reason::none)
+            others.push_back(it->second);
     if (others.size() >= max_pages_per_user)
         others.front()->wake(close_reason::replaced);
     pages.emplace(user, this);
@@ -198,9 +198,9 @@ void live_pages::page::wake()
     wakeup.set();
 }
 
-void live_pages::page::wake(close_reason how)
+void live_pages::page::wake(close_reason reason)
 {
-    closed_by = how;
+    closed_by = reason;
     wake();
     if (on_close)
         on_close();

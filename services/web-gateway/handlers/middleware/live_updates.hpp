@@ -103,7 +103,7 @@ private:
     void index_ids(page_subscriber facts);
     void unindex_ids();
     void wake();
-    void wake(close_reason how);
+    void wake(close_reason reason);
 
     live_pages& registry_;
     std::optional<std::int64_t> stepik_user_id_;

@@ -30,7 +30,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // GET and HEAD need no csrf field.
-bool has_valid_csrf(const http::request& request, const std::string& wanted)
+bool has_valid_csrf(const http::request& request, const std::string& expected)
 {
     if (is_safe_method(request))
         return true;
@@ -41,7 +41,7 @@ bool has_valid_csrf(const http::request& request, const std::string& wanted)
         const auto given = is_multipart_type(type)
                                ? multipart::parse(type, request.body).text("csrf")
                                : form::parse(request.body, form::signed_in_limits).text_or("csrf", "");
-        return base::equal_in_constant_time(given, wanted);
+        return base::equal_in_constant_time(given, expected);
     }
     catch (const request_error&) {
         return false;
@@ -52,9 +52,9 @@ http::response redirect_to_login(const http::request& request)
 {
     if (!is_safe_method(request))
         return http::response::redirect("/login");
-    const bool comes_back = safe_redirect_path(request.target) == request.target;
+    const bool can_return = safe_redirect_path(request.target) == request.target;
     return http::response::redirect(
-        comes_back ? "/login?next=" + base::percent_encode(request.target) : "/login", 302);
+        can_return ? "/login?next=" + base::percent_encode(request.target) : "/login", 302);
 }
 
 struct page_audience
@@ -64,54 +64,55 @@ struct page_audience
     bool allows_anonymous = false;         // need not sign in
     right needs = right::owner;            // members of a team who hold it are admitted, too
 
-    bool admits(const visitor& who) const
+    bool admits(const visitor& viewer) const
     {
-        return roles.empty() || !rights_of({}, {}, who.teams, needs).own.empty() ||
-               std::any_of(roles.begin(), roles.end(), [&](std::string_view r) { return who.has_role(r); });
+        return roles.empty() || !rights_of({}, {}, viewer.teams, needs).own_courses.empty() ||
+               std::any_of(
+                   roles.begin(), roles.end(), [&](std::string_view r) { return viewer.has_role(r); });
     }
-    auth_challenge pending_challenge(const visitor& who) const
+    auth_challenge pending_challenge(const visitor& viewer) const
     {
         if (skips_second_factor)
             return auth_challenge::none;
-        return roles.empty() ? challenge_for_page(who.auth)
-                             : challenge_for_admin_area(who.auth, who.has_role(role::admin));
+        return roles.empty() ? challenge_for_page(viewer.auth)
+                             : challenge_for_admin_area(viewer.auth, viewer.has_role(role::admin));
     }
 };
 
 async::task<http::response> authorize_and_render(gateway& app, http::request& request,
-    const page_handler& handler, const request_session& session, const page_audience& of)
+    const page_handler& handler, const request_session& session, const page_audience& audience)
 {
-    if (!of.admits(session.who))
+    if (!audience.admits(session.viewer))
         co_return co_await enrich_error_page(
-            app, request, session.who, app.pages.error_page(403, reader_of(session.who)));
-    auto load = [&] { return has_valid_csrf(request, session.who.csrf); };
-    const bool is_ours = co_await app.user_limits.parse_body(request, load);
-    if (!is_ours)
-        co_return app.pages.wrap_in_layout(app.pages.error_content(403, reader_of(session.who)),
-            error_layout_data(app, request, session.who), reader_of(session.who), 403);
-    if (const auto what = of.pending_challenge(session.who); what != auth_challenge::none)
-        co_return redirect_to_reauth(app, request, session.who, reauth_required(what));
+            app, request, session.viewer, app.pages.error_page(403, reader_of(session.viewer)));
+    auto load = [&] { return has_valid_csrf(request, session.viewer.csrf); };
+    const bool is_csrf_valid = co_await app.user_limits.parse_body(request, load);
+    if (!is_csrf_valid)
+        co_return app.pages.wrap_in_layout(app.pages.error_content(403, reader_of(session.viewer)),
+            error_layout_data(app, request, session.viewer), reader_of(session.viewer), 403);
+    if (const auto challenge = audience.pending_challenge(session.viewer); challenge != auth_challenge::none)
+        co_return redirect_to_reauth(app, request, session.viewer, reauth_required(challenge));
     http::response out;
     try {
         out = co_await run_with_session(app, request, handler, session);
     }
     catch (const reauth_required& required) {
-        out = redirect_to_reauth(app, request, session.who, required);
+        out = redirect_to_reauth(app, request, session.viewer, required);
     }
     catch (const request_error& error) {
-        out = render_error_page(app, request, session.who, error);
+        out = render_error_page(app, request, session.viewer, error);
     }
-    co_return co_await enrich_error_page(app, request, session.who, std::move(out));
+    co_return co_await enrich_error_page(app, request, session.viewer, std::move(out));
 }
 
 // Throws base::dependency_down.
-async::task<std::optional<visitor>> load_signed_in_visitor(gateway& app, const http::request& request)
+async::task<std::optional<visitor>> load_signed_in_viewer(gateway& app, const http::request& request)
 {
     auto session = co_await authenticate_session(app, session_token_of(request));
-    if (!session || challenge_for_page(session->who.auth) != auth_challenge::none)
+    if (!session || challenge_for_page(session->viewer.auth) != auth_challenge::none)
         co_return std::nullopt;
-    session->who.path = request.path;
-    co_return std::move(session->who);
+    session->viewer.path = request.path;
+    co_return std::move(session->viewer);
 }
 
 // The page sets its own Cache-Control, except for signed-in people. If the session can't be looked up, no
@@ -119,14 +120,14 @@ async::task<std::optional<visitor>> load_signed_in_visitor(gateway& app, const h
 async::task<http::response> serve_public_page(
     gateway& app, http::request& request, const page_handler& handler)
 {
-    auto who = co_await load_signed_in_visitor(app, request);
-    if (who) {
-        auto load = [&] { return has_valid_csrf(request, who->csrf); };
-        const bool is_ours = co_await app.user_limits.parse_body(request, load);
-        if (!is_ours)
-            who.reset();
+    auto viewer = co_await load_signed_in_viewer(app, request);
+    if (viewer) {
+        auto load = [&] { return has_valid_csrf(request, viewer->csrf); };
+        const bool is_csrf_valid = co_await app.user_limits.parse_body(request, load);
+        if (!is_csrf_valid)
+            viewer.reset();
     }
-    if (!who) {
+    if (!viewer) {
         visitor anonymous;
         anonymous.language = reader_of(request).language;
         anonymous.time_zone = browser_time_zone(request);
@@ -134,38 +135,38 @@ async::task<http::response> serve_public_page(
         co_return co_await app.user_limits.run_for_anonymous(
             handler.daemon(), caller_network(request), request, open_page);
     }
-    add_caller_to_log(request, who->name());
-    const user_limits::work page = [&] { return handler(app, request, *who); };
+    add_caller_to_log(request, viewer->name());
+    const user_limits::work page = [&] { return handler(app, request, *viewer); };
     auto out = co_await app.user_limits.run_for_user(
-        handler.limit_key(base::to_string(who->user_id)), request, page);
+        handler.limit_key(base::to_string(viewer->user_id)), request, page);
     out.headers.remove("Cache-Control");
     co_return out;
 }
 
 async::task<http::response> serve_page(
-    gateway& app, http::request& request, const page_handler& handler, const page_audience& of)
+    gateway& app, http::request& request, const page_handler& handler, const page_audience& audience)
 {
     auto seen_by = reader_of(request);
     std::optional<request_session> session;
     try {
-        if (of.allows_anonymous)
+        if (audience.allows_anonymous)
             co_return co_await serve_public_page(app, request, handler);
         session = co_await authenticate_session(app, session_token_of(request));
         if (!session)
             co_return redirect_to_login(request);
-        session->who.route_needs = of.needs;
-        session->who.path = request.path;
-        seen_by = reader_of(session->who);
-        add_caller_to_log(request, audit_user_name(session->who.user_id));
+        session->viewer.route_needs = audience.needs;
+        session->viewer.path = request.path;
+        seen_by = reader_of(session->viewer);
+        add_caller_to_log(request, audit_user_name(session->viewer.user_id));
         const user_limits::work page = [&] {
-            return authorize_and_render(app, request, handler, *session, of);
+            return authorize_and_render(app, request, handler, *session, audience);
         };
         co_return co_await app.user_limits.run_for_user(
-            handler.limit_key(base::to_string(session->who.user_id)), request, page);
+            handler.limit_key(base::to_string(session->viewer.user_id)), request, page);
     }
     catch (const request_error& error) {
-        const auto why = make_error_view(error, app.pages, seen_by);
-        co_return app.pages.wrap_in_layout(why.page, {}, seen_by, why.status);
+        const auto view = make_error_view(error, app.pages, seen_by);
+        co_return app.pages.wrap_in_layout(view.page, {}, seen_by, view.status);
     }
     catch (const base::dependency_down& e) {
         request.log.warning("page request failed: dependency unavailable", {{"detail", e.what()}});
@@ -179,51 +180,51 @@ async::task<http::response> serve_page(
 }
 
 async::task<std::optional<body_sender>> find_page_sender(
-    gateway& app, http::request& request, const page_handler& handler, const page_audience& of)
+    gateway& app, http::request& request, const page_handler& handler, const page_audience& audience)
 {
     auto session = co_await authenticate_session(app, session_token_of(request));
     if (!session)
         co_return std::nullopt;
-    auto& who = session->who;
-    who.route_needs = of.needs;
-    who.path = request.path;
+    auto& viewer = session->viewer;
+    viewer.route_needs = audience.needs;
+    viewer.path = request.path;
     body_sender out;
     try {
-        if (!of.admits(who))
-            out.refusal = app.pages.error_page(403, reader_of(who));
-        else if (const auto what = of.pending_challenge(who); what != auth_challenge::none)
+        if (!audience.admits(viewer))
+            out.refusal = app.pages.error_page(403, reader_of(viewer));
+        else if (const auto challenge = audience.pending_challenge(viewer); challenge != auth_challenge::none)
             out.refusal = redirect_to_reauth(
-                app, request, who, reauth_required(what, std::string(default_redirect_path)));
+                app, request, viewer, reauth_required(challenge, std::string(default_redirect_path)));
         else
-            out = co_await check_upload(app, request, who, handler);
+            out = co_await check_upload(app, request, viewer, handler);
     }
     catch (const request_error& error) {
-        out.refusal = render_error_page(app, request, who, error);
+        out.refusal = render_error_page(app, request, viewer, error);
     }
     if (out.refusal)
-        add_caller_to_log(request, audit_user_name(who.user_id));
-    out.is_staff = !of.roles.empty();
+        add_caller_to_log(request, audit_user_name(viewer.user_id));
+    out.is_staff = !audience.roles.empty();
     co_return out;
 }
 
-guarded_handler make_page_handler(gateway& app, page_audience of, page_handler handler)
+guarded_handler make_page_handler(gateway& app, page_audience audience, page_handler handler)
 {
-    const auto serve = [&app, handler, of](http::request& request) -> async::task<http::response> {
-        auto out = co_await serve_page(app, request, handler, of);
-        if (!of.allows_anonymous || !out.headers.has("Cache-Control"))
+    const auto serve = [&app, handler, audience](http::request& request) -> async::task<http::response> {
+        auto out = co_await serve_page(app, request, handler, audience);
+        if (!audience.allows_anonymous || !out.headers.has("Cache-Control"))
             out.headers.set("Cache-Control", "no-store");
         co_return out;
     };
-    return {serve,
-        [&app, handler, of](http::request& request) { return find_page_sender(app, request, handler, of); }};
+    return {serve, [&app, handler, audience](
+                       http::request& request) { return find_page_sender(app, request, handler, audience); }};
 }
 
 } // namespace
 
 guarded_handler with_role_auth(
-    gateway& app, std::vector<std::string_view> roles, page_handler handler, right needed)
+    gateway& app, std::vector<std::string_view> roles, page_handler handler, right required_right)
 {
-    return make_page_handler(app, {std::move(roles), false, false, needed}, handler);
+    return make_page_handler(app, {std::move(roles), false, false, required_right}, handler);
 }
 
 guarded_handler with_session_auth(gateway& app, page_handler handler)
@@ -241,10 +242,10 @@ guarded_handler with_first_factor_auth(gateway& app, page_handler handler)
     return make_page_handler(app, {{}, true}, handler);
 }
 
-async::task<std::optional<visitor>> find_visitor(gateway& app, http::request& request)
+async::task<std::optional<visitor>> find_viewer(gateway& app, http::request& request)
 {
     try {
-        co_return co_await load_signed_in_visitor(app, request);
+        co_return co_await load_signed_in_viewer(app, request);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");

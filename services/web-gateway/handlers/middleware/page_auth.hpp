@@ -25,10 +25,10 @@ using page_handler = route_handler<gateway&, http::request&, const visitor&>;
 // The visitor lives only as long as the handler runs: a stream must copy it.
 guarded_handler with_session_auth(gateway& app, page_handler handler);
 
-// The same for people who have one of `roles`, or hold `needed` in a team; 403 page for others. A person who lacks the
+// The same for people who have one of `roles`, or hold `required_right` in a team; 403 page for others. A person who lacks the
 // required second factor (domain/sign_in/auth_challenge) is redirected to give it, and back.
-guarded_handler with_role_auth(
-    gateway& app, std::vector<std::string_view> roles, page_handler handler, right needed = right::owner);
+guarded_handler with_role_auth(gateway& app, std::vector<std::string_view> roles, page_handler handler,
+    right required_right = right::owner);
 
 // Also admits anonymous people, as a visitor without an id. A signed-in person who sends a form without the
 // session's csrf field counts as anonymous.
@@ -41,7 +41,7 @@ guarded_handler with_first_factor_auth(gateway& app, page_handler handler);
 // The signed-in visitor of a request, for pages open to anybody. Returns nothing without a session, while the
 // database is down, and before a required second factor was given. Unlike with_session_auth, it does not extend the
 // session.
-async::task<std::optional<visitor>> find_visitor(gateway& app, http::request& request);
+async::task<std::optional<visitor>> find_viewer(gateway& app, http::request& request);
 
 // The request's session token, if it is well-formed. The token opens a session, so use it only to compute its
 // hash.

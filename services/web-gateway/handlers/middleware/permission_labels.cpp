@@ -20,18 +20,18 @@ struct permission_label
 };
 
 constexpr auto permission_labels = std::to_array<permission_label>({
-    {right::students, say("Students"), say("View and message students, unlock and lock lessons.")},
-    {right::homework, say("Homework"), say("Review student submissions.")},
-    {right::course, say("Course"), say("Edit videos, access rules, and content.")},
-    {right::sales, say("Sales"),
-        say("Manage products, promo codes, and orders for all courses by this author."),
-        say("Manage Telegram channels for all courses by this author.")},
-    {right::sign_in_links, say("Sign-in links"), say("Create sign-in links for student accounts.")},
-    {right::exports, say("Exports"), say("Export student and order lists."), say("Export student lists.")},
-    {right::refunds, say("Refunds"), say("Issue refunds to buyers.")},
-    {right::large_codes, say("Large discounts"), say("Create promo codes for more than 50% off.")},
-    {right::free_access, say("Free access"), say("Invite guests, give away products, and make lessons free."),
-        say("Grant free access to lessons.")},
+    {right::students, msg("Students"), msg("View and message students, unlock and lock lessons.")},
+    {right::homework, msg("Homework"), msg("Review student submissions.")},
+    {right::course, msg("Course"), msg("Edit videos, access rules, and content.")},
+    {right::sales, msg("Sales"),
+        msg("Manage products, promo codes, and orders for all courses by this author."),
+        msg("Manage Telegram channels for all courses by this author.")},
+    {right::sign_in_links, msg("Sign-in links"), msg("Create sign-in links for student accounts.")},
+    {right::exports, msg("Exports"), msg("Export student and order lists."), msg("Export student lists.")},
+    {right::refunds, msg("Refunds"), msg("Issue refunds to buyers.")},
+    {right::large_codes, msg("Large discounts"), msg("Create promo codes for more than 50% off.")},
+    {right::free_access, msg("Free access"), msg("Invite guests, give away products, and make lessons free."),
+        msg("Grant free access to lessons.")},
 });
 static_assert(permission_labels.size() == slices::grantable_rights.size());
 
@@ -41,14 +41,14 @@ bool has_shop_page()
 }
 
 // False for a permission that opens nothing with the enabled modules.
-bool is_permission_in_use(right one)
+bool is_permission_in_use(right permission)
 {
-    if (one == right::refunds || one == right::large_codes)
+    if (permission == right::refunds || permission == right::large_codes)
         return has_shop_page();
-    if (one != right::homework && one != right::sales)
+    if (permission != right::homework && permission != right::sales)
         return true; // web-gateway's own pages need it
     return std::ranges::any_of(slices::enabled_slices(), [&](const slices::slice& slice) {
-        return std::ranges::count(slice.routes, one, &slices::route::needs) > 0;
+        return std::ranges::count(slice.routes, permission, &slices::route::needs) > 0;
     });
 }
 
@@ -88,9 +88,9 @@ nlohmann::json permission_checkboxes(
     for (const auto& permission : permission_labels) {
         if (!is_permission_in_use(permission.name) || (is_seller_permission(permission.name) && !has_seller))
             continue;
-        auto one = permission_json(tr, permission);
-        one["is_ticked"] = selected.contains(permission.name);
-        out[is_extra(permission.name) ? "extra_rights" : "main_rights"].push_back(std::move(one));
+        auto item = permission_json(tr, permission);
+        item["is_ticked"] = selected.contains(permission.name);
+        out[is_extra(permission.name) ? "extra_rights" : "main_rights"].push_back(std::move(item));
     }
     return out;
 }

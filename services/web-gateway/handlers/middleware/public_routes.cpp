@@ -58,21 +58,21 @@ async::task<http::response> api_description_route(gateway& app, http::request&)
 
 async::task<http::response> language_route(gateway& app, http::request& request)
 {
-    std::string chosen;
-    std::string back;
+    std::string language;
+    std::string return_path;
     try {
         auto f = form::parse(request.body);
-        chosen = f.text_or("lang", "");
-        back = f.text_or("back", "/");
+        language = f.text_or("lang", "");
+        return_path = f.text_or("back", "/");
     }
     catch (const request_error&) { // none of our pages sends such a form
     }
-    if (std::find(languages.begin(), languages.end(), chosen) == languages.end())
+    if (std::find(languages.begin(), languages.end(), language) == languages.end())
         co_return app.pages.error_page(404, reader_of(request));
-    auto out = http::response::redirect(safe_local_path(std::move(back)));
+    auto out = http::response::redirect(safe_local_path(std::move(return_path)));
     // The cookie holds no secret, so it is also set where the site has no TLS.
     const bool has_tls = app.urls.site.starts_with("https://");
-    out.headers.set("Set-Cookie", "lang=" + chosen + "; Path=/; Max-Age=31536000; HttpOnly; SameSite=Lax" +
+    out.headers.set("Set-Cookie", "lang=" + language + "; Path=/; Max-Age=31536000; HttpOnly; SameSite=Lax" +
                                       (has_tls ? "; Secure" : ""));
     out.headers.set("Cache-Control", "no-store");
     co_return out;

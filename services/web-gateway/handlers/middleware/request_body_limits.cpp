@@ -21,9 +21,9 @@ http::response body_too_large_response(const gateway& app, const http::request& 
     if (accepts_html(request)) {
         const auto seen_by = reader_of(request);
         const auto part = app.pages.message_page(
-            app.pages.text(seen_by.language, say("Your session has expired")),
+            app.pages.text(seen_by.language, msg("Your session has expired")),
             app.pages.text(seen_by.language,
-                say("Your changes were not saved. Go back and copy your text, then sign in and submit it again.")),
+                msg("Your changes were not saved. Go back and copy your text, then sign in and submit it again.")),
             "/login", seen_by);
         return app.pages.wrap_in_layout(part, {}, seen_by, 413);
     }
@@ -83,14 +83,14 @@ http::body_check body_check_for_senders(gateway& app, sender_lookup find)
 }
 
 async::task<body_sender> check_upload(
-    gateway& app, http::request& request, const visitor& who, const page_handler& handler)
+    gateway& app, http::request& request, const visitor& viewer, const page_handler& handler)
 {
-    body_sender out{base::to_string(who.user_id)};
+    body_sender out{base::to_string(viewer.user_id)};
     if (!handler.upload_check())
         co_return out;
     http::request as_read; // the check takes nothing from the user's quota of writes
     as_read.method = "GET";
-    const user_limits::work ask = [&] { return handler.upload_check()(app, request, who); };
+    const user_limits::work ask = [&] { return handler.upload_check()(app, request, viewer); };
     auto response = co_await app.user_limits.run_for_user(handler.limit_key(out.name), as_read, ask);
     if (response.status != 204)
         out.refusal = std::move(response);

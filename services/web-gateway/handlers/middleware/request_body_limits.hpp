@@ -14,6 +14,6 @@ http::body_check body_check_for_senders(gateway& app, sender_lookup find);
 
 // The sender for a signed-in visitor, with the refusal of the handler's upload check. Throws what that check throws.
 async::task<body_sender> check_upload(
-    gateway& app, http::request& request, const visitor& who, const page_handler& handler);
+    gateway& app, http::request& request, const visitor& viewer, const page_handler& handler);
 
 } // namespace coursegate::web_gateway

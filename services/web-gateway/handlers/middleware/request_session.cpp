@@ -10,14 +10,14 @@
 namespace coursegate::web_gateway {
 namespace {
 
-bool matches_token_source(token_source how, const active_session& session)
+bool matches_token_source(token_source source, const active_session& session)
 {
-    return (session.signed_in_by == "mini_app") == (how == token_source::header);
+    return (session.signed_in_by == "mini_app") == (source == token_source::header);
 }
 
 } // namespace
 
-visitor visitor_of(authenticated_user account)
+visitor viewer_of(authenticated_user account)
 {
     visitor out;
     out.user_id = account.user_id;
@@ -41,22 +41,22 @@ request_session to_request_session(const gateway& app, active_session session, c
     const auth_state shown{session.signed_in_by, session.created_at, session.second_factor_verified_at,
         session.has_factor, session.now};
     const auto session_id = session.session_id;
-    out.who = visitor_of(std::move(session));
-    out.who.session_id = session_id;
-    out.who.auth = shown;
+    out.viewer = viewer_of(std::move(session));
+    out.viewer.session_id = session_id;
+    out.viewer.auth = shown;
     // Forms of other sessions, or without a session, can't know this value, and it reveals nothing about the
     // token.
-    out.who.csrf = base::to_hex(app.keys.hmac("session_csrf", token));
+    out.viewer.csrf = base::to_hex(app.keys.hmac("session_csrf", token));
     return out;
 }
 
 async::task<std::optional<request_session>> authenticate_session(
-    gateway& app, std::optional<std::string> token, token_source how)
+    gateway& app, std::optional<std::string> token, token_source source)
 {
     if (!token)
         co_return std::nullopt;
     auto found = co_await app.students.sessions.find(base::sha256(*token));
-    if (!found || !matches_token_source(how, *found))
+    if (!found || !matches_token_source(source, *found))
         co_return std::nullopt;
     co_return to_request_session(app, std::move(*found), *token);
 }
@@ -75,11 +75,11 @@ async::task<http::response> run_with_session(
     if (renews) {
         const auto zone = browser_time_zone(request);
         co_await app.db.transact([&](db::transaction& tx) {
-            touch_session(tx, session.who.session_id);
-            set_time_zone_if_missing(tx, session.who.session_id, zone);
+            touch_session(tx, session.viewer.session_id);
+            set_time_zone_if_missing(tx, session.viewer.session_id, zone);
         });
     }
-    auto out = co_await handler(app, request, session.who);
+    auto out = co_await handler(app, request, session.viewer);
     if (renews)
         out.headers.add("Set-Cookie", format_set_cookie(session_cookie, session.token, session_ttl));
     co_return out;

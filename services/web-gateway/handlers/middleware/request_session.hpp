@@ -11,7 +11,7 @@ namespace coursegate::web_gateway {
 
 struct request_session
 {
-    visitor who;
+    visitor viewer;
     std::string token;
     bool needs_touch = false; // the session is seen for the first time in a while, so this use must be stored
 };
@@ -25,9 +25,9 @@ enum class token_source
 
 // Returns nothing without a live session. Throws base::dependency_down.
 async::task<std::optional<request_session>> authenticate_session(
-    gateway& app, std::optional<std::string> token, token_source how = token_source::cookie);
+    gateway& app, std::optional<std::string> token, token_source source = token_source::cookie);
 
-visitor visitor_of(authenticated_user account);
+visitor viewer_of(authenticated_user account);
 request_session to_request_session(const gateway& app, active_session session, const std::string& token);
 
 bool is_safe_method(const http::request& request); // GET, HEAD

@@ -38,9 +38,9 @@ void log_failed_sign_in(const gateway& app, const http::request& request, std::s
             {"account", account_fingerprint(app, account)}, {"detail", detail}});
 }
 
-void add_caller_to_log(http::request& request, const std::string& who)
+void add_caller_to_log(http::request& request, const std::string& caller)
 {
-    request.log = request.log.with({{"who", who}});
+    request.log = request.log.with({{"caller", caller}});
 }
 
 } // namespace coursegate::web_gateway

@@ -20,6 +20,6 @@ void log_failed_sign_in(const gateway& app, const http::request& request, std::s
 
 // Adds the caller ("user/<id>", "admin-token") to all later log lines of the request, including the access
 // log.
-void add_caller_to_log(http::request& request, const std::string& who);
+void add_caller_to_log(http::request& request, const std::string& caller);
 
 } // namespace coursegate::web_gateway

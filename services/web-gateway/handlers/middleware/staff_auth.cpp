@@ -16,15 +16,16 @@ guarded_handler with_staff_auth(gateway& app, page_handler handler)
     return with_staff_auth(app, right::owner, handler);
 }
 
-guarded_handler with_staff_auth(gateway& app, right needed, page_handler handler)
+guarded_handler with_staff_auth(gateway& app, right required_right, page_handler handler)
 {
-    return with_role_auth(app, {role::author, role::support, role::ops, role::admin}, handler, needed);
+    return with_role_auth(
+        app, {role::author, role::support, role::ops, role::admin}, handler, required_right);
 }
 
-staff_member staff_member_of(const visitor& who)
+staff_member staff_member_of(const visitor& viewer)
 {
-    staff_member out{rights_of(who), audit_user_name(who.user_id), who.user_id};
-    out.is_only_member = !rights_of(who, right::owner).is_staff();
+    staff_member out{rights_of(viewer), audit_user_name(viewer.user_id), viewer.user_id};
+    out.is_only_member = !rights_of(viewer, right::owner).is_staff();
     return out;
 }
 
@@ -46,11 +47,11 @@ std::vector<course> list_visible_courses(db::transaction& tx, const staff_rights
 }
 
 nlohmann::json course_filter_options(
-    const std::vector<course>& courses, const std::optional<std::int64_t>& chosen)
+    const std::vector<course>& courses, const std::optional<std::int64_t>& selected_id)
 {
     auto out = nlohmann::json::array();
     for (const auto& c : courses)
-        out.push_back({{"value", c.id}, {"text", c.name()}, {"chosen", chosen == c.id}});
+        out.push_back({{"value", c.id}, {"text", c.name()}, {"chosen", selected_id == c.id}});
     return out;
 }
 
@@ -59,11 +60,11 @@ std::string student_page_path(const base::uuid& id)
     return "/admin/students/" + base::to_string(id);
 }
 
-http::response render_admin_page(gateway& app, const visitor& who, std::string_view here,
+http::response render_admin_page(gateway& app, const visitor& viewer, std::string_view current_path,
     std::string_view page, nlohmann::json data, int status)
 {
-    data.update(admin_layout_data(app, who, here));
-    return app.pages.render(page, data, reader_of(who), status);
+    data.update(admin_layout_data(app, viewer, current_path));
+    return app.pages.render(page, data, reader_of(viewer), status);
 }
 
 } // namespace coursegate::web_gateway

@@ -18,10 +18,10 @@ namespace coursegate::web_gateway {
 
 // As with_session_auth, for people with any right of staff; 403 page for everybody else.
 guarded_handler with_staff_auth(gateway& app, page_handler handler);
-// The same for a page that members of a team may use where they hold the permission `needed`.
-guarded_handler with_staff_auth(gateway& app, right needed, page_handler handler);
+// The same for a page that members of a team may use where they hold the permission `required_right`.
+guarded_handler with_staff_auth(gateway& app, right required_right, page_handler handler);
 
-staff_member staff_member_of(const visitor& who);
+staff_member staff_member_of(const visitor& viewer);
 
 // The state of a student's lessons, limited to the courses that `permissions` sees.
 student_snapshot load_scoped_student_view(
@@ -33,11 +33,11 @@ std::string student_page_path(const base::uuid& id);
 // The courses that a staff member may see, and the options made of them for a page's filter.
 std::vector<course> list_visible_courses(db::transaction& tx, const staff_rights& permissions);
 nlohmann::json course_filter_options(
-    const std::vector<course>& courses, const std::optional<std::int64_t>& chosen);
+    const std::vector<course>& courses, const std::optional<std::int64_t>& selected_id);
 
-// Renders templates/<page>.html in the admin area's wide layout. The navigation marks `here`, the path of a section
+// Renders templates/<page>.html in the admin area's wide layout. The navigation marks `current_path`, the path of a section
 // such as "/admin/problems".
-http::response render_admin_page(gateway& app, const visitor& who, std::string_view here,
+http::response render_admin_page(gateway& app, const visitor& viewer, std::string_view current_path,
     std::string_view page, nlohmann::json data, int status = 200);
 
 } // namespace coursegate::web_gateway

@@ -21,21 +21,21 @@ constexpr char awaits_sign_in =
 constexpr std::size_t max_saved_request_bytes = 2600; // encrypted and in base64, it still fits a cookie
 
 // The ciphertext is bound to the user id, so the next person who signs in with this browser can't open it.
-std::string encrypt_saved_request(const gateway& app, const visitor& who, const std::string& saved_request)
+std::string encrypt_saved_request(const gateway& app, const visitor& viewer, const std::string& saved_request)
 {
-    const auto owner = base::to_string(who.user_id);
+    const auto owner = base::to_string(viewer.user_id);
     return base::to_base64(app.keys.encrypt({"cookie", resume_cookie, owner}, base::secret(saved_request)));
 }
 
-std::string decrypt_saved_request(const gateway& app, const http::request& request, const visitor& who)
+std::string decrypt_saved_request(const gateway& app, const http::request& request, const visitor& viewer)
 {
     const auto header = request.headers.get("Cookie");
     const auto cookie = find_cookie(header.value_or(""), resume_cookie);
-    const auto box = base::from_base64(cookie.value_or(""));
-    if (!box.has_value())
+    const auto ciphertext = base::from_base64(cookie.value_or(""));
+    if (!ciphertext.has_value())
         return {};
-    const auto owner = base::to_string(who.user_id);
-    const auto saved_request = app.keys.decrypt({"cookie", resume_cookie, owner}, *box);
+    const auto owner = base::to_string(viewer.user_id);
+    const auto saved_request = app.keys.decrypt({"cookie", resume_cookie, owner}, *ciphertext);
     return saved_request.has_value() ? saved_request->expose() : std::string();
 }
 
@@ -51,38 +51,40 @@ std::string serialize_request(const http::request& request, const std::string& r
     return is_kept ? request.target + "\n" + request.body : std::string(default_redirect_path);
 }
 
-bool is_sign_in_challenge(auth_challenge what)
+bool is_sign_in_challenge(auth_challenge challenge)
 {
-    return what == auth_challenge::sign_in || what == auth_challenge::other_method;
+    return challenge == auth_challenge::sign_in || challenge == auth_challenge::other_method;
 }
 
-std::string_view challenge_path(auth_challenge what)
+std::string_view challenge_path(auth_challenge challenge)
 {
-    if (what == auth_challenge::second_factor_code)
+    if (challenge == auth_challenge::second_factor_code)
         return "/login/second-factor";
-    return what == auth_challenge::second_factor_setup ? staff_factor_setup_path : "/login/reauthenticate";
+    return challenge == auth_challenge::second_factor_setup ? staff_factor_setup_path
+                                                            : "/login/reauthenticate";
 }
 
 } // namespace
 
-void require_fresh_sign_in(const visitor& who, std::string restart_path)
+void require_fresh_sign_in(const visitor& viewer, std::string restart_path)
 {
-    if (who.api_key_id || who.through)
+    if (viewer.api_key_id || viewer.via_daemon)
         throw reauth_required(auth_challenge::sign_in);
-    const auto what = challenge_for_security_change(who.auth, rights_of(who, right::member).is_staff());
-    if (what != auth_challenge::none)
-        throw reauth_required(what, std::move(restart_path));
+    const auto challenge =
+        challenge_for_security_change(viewer.auth, rights_of(viewer, right::member).is_staff());
+    if (challenge != auth_challenge::none)
+        throw reauth_required(challenge, std::move(restart_path));
 }
 
-bool needs_fresh_sign_in(const visitor& who)
+bool needs_fresh_sign_in(const visitor& viewer)
 {
     return is_sign_in_challenge(
-        challenge_for_security_change(who.auth, rights_of(who, right::member).is_staff()));
+        challenge_for_security_change(viewer.auth, rights_of(viewer, right::member).is_staff()));
 }
 
-void require_fresh_second_factor(const visitor& who)
+void require_fresh_second_factor(const visitor& viewer)
 {
-    const auto& auth = who.auth;
+    const auto& auth = viewer.auth;
     if (!auth.has_factor)
         throw reauth_required(auth_challenge::second_factor_setup);
     if (!auth.second_factor_verified_at || auth.now - *auth.second_factor_verified_at >= fresh_sign_in_window)
@@ -90,7 +92,7 @@ void require_fresh_second_factor(const visitor& who)
 }
 
 http::response redirect_to_reauth(
-    const gateway& app, const http::request& request, const visitor& who, const reauth_required& required)
+    const gateway& app, const http::request& request, const visitor& viewer, const reauth_required& required)
 {
     auto out = http::response::redirect(std::string(challenge_path(required.challenge)));
     auto saved_request = serialize_request(request, required.restart_path);
@@ -100,8 +102,9 @@ http::response redirect_to_reauth(
     const bool is_in_progress =
         request.target == staff_factor_setup_path && !pending_resume_path(request).empty();
     if (saved_request.size() <= max_saved_request_bytes && !is_in_progress)
-        out.headers.add("Set-Cookie", format_set_cookie(resume_cookie,
-                                          encrypt_saved_request(app, who, saved_request), resume_cookie_ttl));
+        out.headers.add(
+            "Set-Cookie", format_set_cookie(resume_cookie, encrypt_saved_request(app, viewer, saved_request),
+                              resume_cookie_ttl));
     return out;
 }
 
@@ -111,11 +114,12 @@ std::string pending_resume_path(const http::request& request)
     return find_cookie(header.value_or(""), resume_cookie) ? resume_path : std::string();
 }
 
-async::task<http::response> resume_after_reauth_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> resume_after_reauth_page(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    auto saved_request = decrypt_saved_request(app, request, who);
+    auto saved_request = decrypt_saved_request(app, request, viewer);
     if (saved_request.starts_with(awaits_sign_in)) {
-        if (needs_fresh_sign_in(who)) // the saved request stays in its cookie for the next try
+        if (needs_fresh_sign_in(viewer)) // the saved request stays in its cookie for the next try
             co_return http::response::redirect("/login/reauthenticate?failed=late");
         saved_request.erase(0, 1);
     }
@@ -130,7 +134,7 @@ async::task<http::response> resume_after_reauth_page(gateway& app, http::request
         for (const auto& [name, value] : form.all())
             if (name != "csrf")
                 data["filled_in"].push_back({{"name", name}, {"value", value}});
-        out = app.pages.render("resubmit_form", data, reader_of(who));
+        out = app.pages.render("resubmit_form", data, reader_of(viewer));
     }
     out.headers.add("Set-Cookie", format_expired_cookie(resume_cookie));
     co_return out;

@@ -27,18 +27,18 @@ async::task<http::response> serve_with_api_key(
     if (key->acts_as_itself)
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Service requests must identify a user in X-Actor.");
-    const auto name = audit_user_name(key->owner.who.user_id);
+    const auto name = audit_user_name(key->owner.user.user_id);
     add_caller_to_log(request, key->daemon.empty() ? name : name + " by " + key->daemon);
     if (!key->has_scope(api_scope::me))
         throw request_error(
             error_kind::forbidden, slug::forbidden, "This API key is missing the scope \"me\".");
-    auto who = visitor_of(std::move(key->owner.who));
+    auto viewer = viewer_of(std::move(key->owner.user));
     if (key->daemon.empty())
-        who.api_key_id = key->owner.key_id;
+        viewer.api_key_id = key->owner.key_id;
     else
-        who.through = std::move(key->daemon);
-    const user_limits::work respond = [&] { return handler(app, request, who); };
-    co_return co_await app.user_limits.run_for_user(base::to_string(who.user_id), request, respond);
+        viewer.via_daemon = std::move(key->daemon);
+    const user_limits::work respond = [&] { return handler(app, request, viewer); };
+    co_return co_await app.user_limits.run_for_user(base::to_string(viewer.user_id), request, respond);
 }
 
 // As above, but a read may also use the session.
@@ -54,11 +54,12 @@ async::task<http::response> serve_with_key_or_session(
     if (!session)
         throw request_error(error_kind::unauthorized, slug::unauthorized,
             "A session cookie or an API key with the scope \"me\" is required.");
-    if (challenge_for_page(session->who.auth) != auth_challenge::none)
+    if (challenge_for_page(session->viewer.auth) != auth_challenge::none)
         throw request_error(error_kind::forbidden, slug::forbidden, "Two-factor authentication is required.");
-    add_caller_to_log(request, audit_user_name(session->who.user_id));
+    add_caller_to_log(request, audit_user_name(session->viewer.user_id));
     const user_limits::work respond = [&] { return run_with_session(app, request, handler, *session); };
-    co_return co_await app.user_limits.run_for_user(base::to_string(session->who.user_id), request, respond);
+    co_return co_await app.user_limits.run_for_user(
+        base::to_string(session->viewer.user_id), request, respond);
 }
 
 async::task<http::response> serve_user_api_request(

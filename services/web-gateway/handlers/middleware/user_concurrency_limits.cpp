@@ -19,10 +19,10 @@ constexpr std::size_t max_streams = 10;
 constexpr std::chrono::seconds eviction_grace{1};
 
 fair_queue::limits queue_limits(
-    std::size_t of_one, std::size_t at_once, std::size_t waiting, std::chrono::seconds timeout)
+    std::size_t per_caller, std::size_t at_once, std::size_t waiting, std::chrono::seconds timeout)
 {
     fair_queue::limits out;
-    out.per_caller = of_one;
+    out.per_caller = per_caller;
     out.total = at_once;
     out.max_waiting = waiting;
     out.wait_timeout = timeout;
@@ -45,8 +45,8 @@ struct user_limits::stream_registry
 {
     struct stream_slot
     {
-        stream_slot(std::shared_ptr<stream_registry> in, std::string whose)
-            : all(std::move(in)), name(std::move(whose))
+        stream_slot(std::shared_ptr<stream_registry> registry, std::string caller)
+            : all(std::move(registry)), name(std::move(caller))
         {
             auto& others = all->slots[name];
             const auto staying = [](const stream_slot* s) { return s->until == clock::time_point::max(); };
@@ -56,10 +56,10 @@ struct user_limits::stream_registry
         }
         ~stream_slot()
         {
-            const auto at = all->slots.find(name);
-            at->second.remove(this);
-            if (at->second.empty())
-                all->slots.erase(at);
+            const auto it = all->slots.find(name);
+            it->second.remove(this);
+            if (it->second.empty())
+                all->slots.erase(it);
         }
         stream_slot(const stream_slot&) = delete;
 
@@ -73,18 +73,18 @@ struct user_limits::stream_registry
     class writer final : public http::stream_writer
     {
     public:
-        writer(http::stream_writer& to, const stream_slot& mine) : to_(to), slot_(mine) {}
+        writer(http::stream_writer& out, const stream_slot& slot) : out_(out), slot_(slot) {}
 
         async::task<bool> write(std::string_view bytes) override
         {
             if (slot_.is_evicted())
                 co_return false;
-            co_return co_await to_.write(bytes);
+            co_return co_await out_.write(bytes);
         }
-        bool is_open() const override { return !slot_.is_evicted() && to_.is_open(); }
+        bool is_open() const override { return !slot_.is_evicted() && out_.is_open(); }
 
     private:
-        http::stream_writer& to_;
+        http::stream_writer& out_;
         const stream_slot& slot_;
     };
 
@@ -119,10 +119,10 @@ async::task<http::response> user_limits::run_for_user(
         co_return co_await with_download_slot(person, std::move(out));
     auto write_stream = std::move(out.stream);
     out.stream = [all = streams_, name = person + request.path, write_stream = std::move(write_stream)](
-                     http::stream_writer& to) -> async::task<void> {
-        stream_registry::stream_slot mine(all, name);
-        stream_registry::writer until_then(to, mine);
-        co_await write_stream(until_then);
+                     http::stream_writer& output) -> async::task<void> {
+        stream_registry::stream_slot open_slot(all, name);
+        stream_registry::writer slot_writer(output, open_slot);
+        co_await write_stream(slot_writer);
     };
     co_return out;
 }
@@ -142,11 +142,11 @@ async::task<http::response> user_limits::run_for_program(std::string program, wo
 async::task<http::response> user_limits::run_for_anonymous(
     std::string daemon, std::string network, const http::request& request, work respond)
 {
-    auto at = anonymous_.find(daemon);
-    if (at ==
+    auto it = anonymous_.find(daemon);
+    if (it ==
         anonymous_.end()) // A class that signs in together may wait as long as the route's deadline allows.
-        at = anonymous_.emplace(daemon, queue_limits(2, 8, 2000, std::chrono::seconds(60))).first;
-    anonymous_share share{at->second, network, {}};
+        it = anonymous_.emplace(daemon, queue_limits(2, 8, 2000, std::chrono::seconds(60))).first;
+    anonymous_share share{it->second, network, {}};
     share.permit = co_await share.queue.acquire(network);
     anonymous_shares_[&request] = &share;
     const std::shared_ptr<void> unregister(nullptr, [&](void*) { anonymous_shares_.erase(&request); });
@@ -178,7 +178,7 @@ async::task<http::response> user_limits::with_download_slot(std::string caller, 
     auto slot = co_await files_.acquire(std::move(caller));
     auto write_stream = std::move(file.stream);
     file.stream = [slot = std::move(slot), write_stream = std::move(write_stream)](
-                      http::stream_writer& to) { return write_stream(to); };
+                      http::stream_writer& out) { return write_stream(out); };
     co_return file;
 }
 

@@ -70,18 +70,18 @@ public:
     // all, which leaves database connections for other work. Throws busy.
     async::task<fair_queue::permit> acquire_heavy_slot(std::string person);
 
-    // Runs `how`, which parses the request's body. A long body is parsed on a separate low-priority thread.
+    // Runs `parse`, which parses the request's body. A long body is parsed on a separate low-priority thread.
     template <class F>
-    auto parse_body(const http::request& request, F how) -> async::task<std::invoke_result_t<F&>>
+    auto parse_body(const http::request& request, F parse) -> async::task<std::invoke_result_t<F&>>
     {
-        return offload_if_large(request.body.size(), std::move(how));
+        return offload_if_large(request.body.size(), std::move(parse));
     }
     template <class F>
-    auto offload_if_large(std::size_t bytes, F how) -> async::task<std::invoke_result_t<F&>>
+    auto offload_if_large(std::size_t bytes, F work) -> async::task<std::invoke_result_t<F&>>
     {
         if (bytes <= max_inline_parse_bytes)
-            co_return how();
-        co_return co_await parsers_.run(std::move(how));
+            co_return work();
+        co_return co_await parsers_.run(std::move(work));
     }
 
     // Queues reads of old events from the event log, one page at a time: a stream may ask for 30 days of

@@ -41,21 +41,22 @@ async::task<void> write_quota::enforce(std::string person, const http::request& 
     if (people_.size() >= max_tracked_users)
         people_.clear();
     const auto now = std::chrono::steady_clock::now();
-    auto& mine = people_[person];
-    bool is_over = mine.exceeded_at.has_value();
-    if (is_over ? now - *mine.exceeded_at > std::chrono::minutes(1) : ++mine.writes >= writes_between_checks)
+    auto& usage = people_[person];
+    bool is_exceeded = usage.exceeded_at.has_value();
+    if (is_exceeded ? now - *usage.exceeded_at > std::chrono::minutes(1)
+                    : ++usage.writes >= writes_between_checks)
     {
-        mine.writes = 0;
-        const auto who = "user/" + person;
-        const auto bytes =
-            co_await db_->read_once([&who](db::transaction& tx) { return daily_audit_usage(tx, who); });
-        is_over = bytes > bytes_per_day_;
+        usage.writes = 0;
+        const auto principal = "user/" + person;
+        const auto bytes = co_await db_->read_once(
+            [&principal](db::transaction& tx) { return daily_audit_usage(tx, principal); });
+        is_exceeded = bytes > bytes_per_day_;
         people_[person].exceeded_at =
-            is_over ? std::optional(now) : std::nullopt; // `mine` may be gone by now
+            is_exceeded ? std::optional(now) : std::nullopt; // `usage` may be gone by now
     }
-    if (is_over)
+    if (is_exceeded)
         throw site::limit_reached(
-            {}, {std::string(texts::say(
+            {}, {std::string(texts::msg(
                      "You have made too many changes in the last 24 hours. Try again later. Your earlier "
                      "changes are saved.")),
                     {}});

@@ -40,15 +40,15 @@ trail_student to_trail_student(const user& account)
 }
 
 // The course that was named, or the only one that has the lesson.
-course resolve_lesson_course(
-    db::transaction& tx, const staff_rights& may, std::optional<std::int64_t> named, std::int64_t lesson_id)
+course resolve_lesson_course(db::transaction& tx, const staff_rights& rights,
+    std::optional<std::int64_t> course_id, std::int64_t lesson_id)
 {
-    if (named) {
-        require_can_view(may, *named);
-        return require_course(tx, *named, "course");
+    if (course_id) {
+        require_can_view(rights, *course_id);
+        return require_course(tx, *course_id, "course");
     }
     auto candidates = courses_with_lesson(tx, lesson_id);
-    std::erase_if(candidates, [&](std::int64_t id) { return !may.can_view(id); });
+    std::erase_if(candidates, [&](std::int64_t id) { return !rights.can_view(id); });
     if (candidates.empty())
         throw request_error(error_kind::not_found, slug::lesson_not_found,
             "No connected course has lesson " + std::to_string(lesson_id) + ".", "lesson");
@@ -117,7 +117,7 @@ void load_access_facts(db::transaction& tx, const texts::localizer& to_staff, ac
         trail.provider = trail.provider ? trail.provider : trail_health();
         trail.provider->is_paused = true;
         trail.provider->problems.push_back(
-            to_staff.text(texts::say("Boomstream updates were paused by {who} ({when}): {why}"),
+            to_staff.text(texts::msg("Boomstream updates were paused by {who} ({when}): {why}"),
                 {{"when", to_staff.format_time(pause->since)}, {"who", pause->by}, {"why", pause->reason}}));
     }
     trail.events = recent_student_events(tx, trail.course.id, trail.lesson.id, trail.student.stepik_user_id,
@@ -140,8 +140,8 @@ nlohmann::json trail_json(const access_trail& trail)
         out["media"].push_back(std::move(entry));
     }
     out["opens_on"] = json_of(unlock_date(trail));
-    out["unlock_not_before"] = json_of(trail.current_verdict.not_before);
-    out["access_until"] = json_of(trail.current_verdict.ends_at);
+    out["unlock_not_before"] = json_of(trail.verdict.not_before);
+    out["access_until"] = json_of(trail.verdict.ends_at);
     out["entitlement"] = nullptr;
     if (trail.entitlement)
         out["entitlement"] = {{"slice", trail.entitlement->slice}, {"source", trail.entitlement->source},
@@ -195,10 +195,10 @@ nlohmann::json explanation_json(const access_trail& trail, const texts::localize
     student["link"] = json_of(explanation.link);
     student["language"] = tr.language();
 
-    nlohmann::json who;
-    who["user_id"] = json_of(trail.student.user_id);
-    who["email"] = trail.student.user_id ? nlohmann::json(trail.student.email) : nlohmann::json();
-    who["stepik_user_id"] = json_of(trail.student.stepik_user_id);
+    nlohmann::json student_data;
+    student_data["user_id"] = json_of(trail.student.user_id);
+    student_data["email"] = trail.student.user_id ? nlohmann::json(trail.student.email) : nlohmann::json();
+    student_data["stepik_user_id"] = json_of(trail.student.stepik_user_id);
 
     nlohmann::json course;
     course["course_id"] = trail.course.id;
@@ -211,7 +211,7 @@ nlohmann::json explanation_json(const access_trail& trail, const texts::localize
     out["sentence"] = explain_access_to_staff(tr, trail, current_stage);
     out["open"] = current_stage == stage::open;
     out["stage"] = to_string(current_stage);
-    out["user"] = std::move(who);
+    out["user"] = std::move(student_data);
     out["course"] = std::move(course);
     out["lesson"] = std::move(lesson);
     out["trail"] = trail_json(trail);
@@ -225,15 +225,15 @@ nlohmann::json explanation_json(const access_trail& trail, const texts::localize
 async::task<http::response> explain_access_route(gateway& app, api_call& call)
 {
     query_reader query(call.request);
-    const auto who = query.text("user");
+    const auto id_or_email = query.text("user");
     const auto stepik_user_id = query.id("stepik_user");
     const auto course_id = query.id("course");
     const auto lesson_id = query.required_id("lesson");
     const auto requested_language = query.language();
     query.reject_unread_fields();
-    if (who && stepik_user_id)
+    if (id_or_email && stepik_user_id)
         throw invalid("stepik_user", "Specify user or stepik_user, not both.");
-    if (!who && !stepik_user_id)
+    if (!id_or_email && !stepik_user_id)
         throw request_error(
             error_kind::invalid, slug::missing_field, "Specify user (ID or email) or stepik_user.", "user");
 
@@ -245,8 +245,8 @@ async::task<http::response> explain_access_route(gateway& app, api_call& call)
         const auto scope = scope_of(call.staff);
         const auto known =
             stepik_user_id ? find_user_by_stepik_id(tx, *stepik_user_id) : std::optional<user>();
-        if (who)
-            out.student = to_trail_student(require_student(tx, scope, *who, "user"));
+        if (id_or_email)
+            out.student = to_trail_student(require_student(tx, scope, *id_or_email, "user"));
         else if (known && (scope.everybody || find_student_in_scope(tx, scope, known->id)))
             out.student = to_trail_student(*known);
         else

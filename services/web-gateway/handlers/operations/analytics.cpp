@@ -66,8 +66,8 @@ struct analytics_builder : page_translator
             else
                 ++untouched;
         if (untouched > 0)
-            out["untouched"] = plural(say("{n} more lesson that no one has reached yet"),
-                say("{n} more lessons that no one has reached yet"), untouched);
+            out["untouched"] = plural(msg("{n} more lesson that no one has reached yet"),
+                msg("{n} more lessons that no one has reached yet"), untouched);
         out["no_lessons"] = stats.lessons.empty();
         out["any_lessons"] = !out["lessons"].empty();
         add_video_stats(out, stats);
@@ -81,13 +81,13 @@ struct analytics_builder : page_translator
         if (std::ranges::max(unlocks) == 0 && std::ranges::max(previous) == 0)
             return nullptr;
         auto chart = site::period_chart(
-            *this, period, "unlocks", text(say("Videos unlocked")), site::count_scale(*this));
+            *this, period, "unlocks", text(msg("Videos unlocked")), site::count_scale(*this));
         if (std::ssize(unlocks) == period.days) // the list has no filter by hour or week
             for (std::size_t i = 0; i < unlocks.size(); ++i)
                 chart.points[i].path = "/admin/grants?course=" + std::to_string(course_id) +
                                        "&day=" + format_iso_date(period.bounds[i], seen_by);
-        chart.series = {{text(say("This period")), site::chart_style::bars, {unlocks.begin(), unlocks.end()}},
-            {text(say("Previous period")), site::chart_style::comparison,
+        chart.series = {{text(msg("This period")), site::chart_style::bars, {unlocks.begin(), unlocks.end()}},
+            {text(msg("Previous period")), site::chart_style::comparison,
                 {previous.begin(), previous.end()}}};
         return site::chart_json(chart);
     }
@@ -95,7 +95,7 @@ struct analytics_builder : page_translator
     std::string unwatched_text(const lesson_stats& stats) const
     {
         return plural(
-            say("unlocked for {n} person, no views"), say("unlocked for {n} people, no views"), stats.opened);
+            msg("unlocked for {n} person, no views"), msg("unlocked for {n} people, no views"), stats.opened);
     }
 
 private:
@@ -125,29 +125,29 @@ private:
     // Opened, begun, watched to the end: of all lessons together.
     void add_video_stats(nlohmann::json& out, const course_stats& stats) const
     {
-        int begun = 0;
+        int watched_count = 0;
         int finished = 0;
         std::string unwatched;
         int unwatched_lessons = 0;
         for (const auto& lesson : stats.lessons) {
-            begun += lesson.watched;
+            watched_count += lesson.watched;
             finished += lesson.finished;
             if (lesson.is_unwatched() && ++unwatched_lessons <= max_titles_listed)
                 unwatched += (unwatched.empty() ? "" : ", ") + lesson.name();
         }
-        const auto whole = stats.opened();
-        if (whole == 0)
+        const auto unlocked = stats.opened();
+        if (unlocked == 0)
             return;
         auto& videos = out["videos"];
         // Access can be revoked after watching, and such a video was unlocked, too.
-        const auto started = std::max(begun, finished);
+        const auto started = std::max(watched_count, finished);
         videos["chart"] = site::funnel_json(*this,
-            {text(say("Video engagement")),
-                {{text(say("Videos unlocked")), std::max(whole, started)},
-                    {text(say("Video starts")), started}, {text(say("Watched to the end")), finished}}});
+            {text(msg("Video engagement")),
+                {{text(msg("Videos unlocked")), std::max(unlocked, started)},
+                    {text(msg("Video starts")), started}, {text(msg("Watched to the end")), finished}}});
         if (unwatched_lessons > max_titles_listed)
             unwatched +=
-                " " + text(say("and {n} more"), {{"n", number(unwatched_lessons - max_titles_listed)}});
+                " " + text(msg("and {n} more"), {{"n", number(unwatched_lessons - max_titles_listed)}});
         videos["unwatched"] = unwatched;
     }
 };
@@ -162,11 +162,11 @@ struct analytics_view
     std::vector<latency_percentiles> latency, previous_latency;
 };
 
-analytics_view load_analytics_view(db::transaction& tx, const staff_rights& may,
+analytics_view load_analytics_view(db::transaction& tx, const staff_rights& rights,
     const std::optional<std::int64_t>& course_id, const site::report_period& period)
 {
     analytics_view out;
-    out.courses = list_visible_courses(tx, may);
+    out.courses = list_visible_courses(tx, rights);
     if (course_id)
         out.chosen = require_course(tx, *course_id, "course");
     else if (!out.courses.empty())
@@ -178,7 +178,7 @@ analytics_view load_analytics_view(db::transaction& tx, const staff_rights& may,
     out.furthest = count_by_furthest_lesson(tx, id, period.previous_bounds.front(), period.bounds.front());
     out.unlocks = count_unlocks(tx, id, period.bounds);
     out.previous_unlocks = count_unlocks(tx, id, period.previous_bounds);
-    if (!may.sees_all) // percentiles are for those who run the site
+    if (!rights.sees_all) // percentiles are for those who run the site
         return out;
     const live_filter of_course{.course_id = id};
     out.latency = load_unlock_latency(tx, of_course, period.bounds);
@@ -195,7 +195,7 @@ struct segment_params
     std::optional<std::int64_t> after{};
 };
 
-segment_params parse_segment_params(const http::request& request, const visitor& who)
+segment_params parse_segment_params(const http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     segment_params out;
@@ -206,7 +206,7 @@ segment_params parse_segment_params(const http::request& request, const visitor&
         out.lesson_id = query.required_id("lesson");
     out.after = query.id("after");
     query.reject_unread_fields();
-    require_can_view(who, out.course_id);
+    require_can_view(viewer, out.course_id);
     return out;
 }
 
@@ -222,11 +222,11 @@ std::string segment_heading(
     const analytics_builder& builder, const segment_params& params, const std::vector<lesson>& lessons)
 {
     if (params.segment == student_segment::enrolled)
-        return builder.text(say("Enrolled"));
+        return builder.text(msg("Enrolled"));
     if (params.segment == student_segment::active)
-        return builder.text(say("Active in the last 7 days"));
+        return builder.text(msg("Active in the last 7 days"));
     const auto found = std::ranges::find(lessons, *params.lesson_id, &lesson::id);
-    return builder.text(say("Passed “{lesson}”"),
+    return builder.text(msg("Passed “{lesson}”"),
         {{"lesson", found == lessons.end() ? std::to_string(*params.lesson_id) : found->name()}});
 }
 
@@ -240,26 +240,26 @@ std::string segment_audience(const segment_params& params)
                                                        : "";
 }
 
-std::string format_optional_time(const std::optional<base::time_point>& time, const reader& who)
+std::string format_optional_time(const std::optional<base::time_point>& time, const reader& viewer)
 {
-    return time ? format_date_time(*time, who) : std::string();
+    return time ? format_date_time(*time, viewer) : std::string();
 }
 
 } // namespace
 
-async::task<http::response> analytics_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> analytics_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto course_id = query.id("course");
     const auto days = site::read_period_days(query);
     query.reject_unread_fields();
     if (course_id)
-        require_can_view(who, *course_id);
-    const analytics_builder builder(app.pages, who);
+        require_can_view(viewer, *course_id);
+    const analytics_builder builder(app.pages, viewer);
     const site::report_period period(days, builder.now(), builder.seen_by);
-    const auto may = rights_of(who);
+    const auto rights = rights_of(viewer);
     const auto found = co_await app.db.snapshot(
-        [&](db::transaction& tx) { return load_analytics_view(tx, may, course_id, period); });
+        [&](db::transaction& tx) { return load_analytics_view(tx, rights, course_id, period); });
     auto data = nlohmann::json::object();
     if (found.chosen) {
         const auto id = found.chosen->id;
@@ -267,29 +267,29 @@ async::task<http::response> analytics_page(gateway& app, http::request& request,
         data["periods"] = site::period_options_json(
             builder, days, std::string(analytics_path) + "?course=" + std::to_string(id));
         data["drop_off"] = drop_off_json(builder, id, found.stats.lessons, found.furthest);
-        if (may.sees_all)
+        if (rights.sees_all)
             data["latency"] =
                 unlock_latency_json(app.pages, builder, period, found.latency, found.previous_latency);
         data["unlocks"] = builder.unlocks_chart_json(id, period, found.unlocks, found.previous_unlocks);
-        data["may_message"] = may.can_edit(id);
+        data["may_message"] = rights.can_edit(id);
     }
     data["chosen_course"] = found.chosen.has_value();
     data["days"] = days;
     data["courses"] =
         course_filter_options(found.courses, found.chosen ? std::optional(found.chosen->id) : std::nullopt);
     data["several"] = found.courses.size() > 1;
-    co_return render_admin_page(app, who, analytics_path, "analytics", std::move(data));
+    co_return render_admin_page(app, viewer, analytics_path, "analytics", std::move(data));
 }
 
-async::task<http::response> analytics_csv(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> analytics_csv(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto course_id = query.required_id("course");
     const auto table = site::validate_one_of(query.required_text("table"), "table", {"lessons", "days"});
     const auto day_count = site::read_period_days(query);
     query.reject_unread_fields();
-    require_can_view(who, course_id);
-    const analytics_builder builder(app.pages, who);
+    require_can_view(viewer, course_id);
+    const analytics_builder builder(app.pages, viewer);
     const auto days = recent_day_starts(base::now(), day_count, builder.seen_by);
     course_stats stats;
     std::vector<int> unlocks;
@@ -303,45 +303,45 @@ async::task<http::response> analytics_csv(gateway& app, http::request& request, 
     const csv_writer csv(builder.seen_by.language);
     std::string out;
     if (table == "days") {
-        out += csv.format_row({builder.text(say("Day")), builder.text(say("Access grants"))});
+        out += csv.format_row({builder.text(msg("Day")), builder.text(msg("Access grants"))});
         for (std::size_t i = 0; i < unlocks.size(); ++i)
             out += csv.format_row({format_iso_date(days[i], builder.seen_by), std::to_string(unlocks[i])});
     }
     else {
-        out += csv.format_row({builder.text(say("Module")), builder.text(say("Lesson")),
-            builder.text(say("Passed")), builder.text(say("Have video access")), builder.text(say("Watched")),
-            builder.text(say("Notes"))});
+        out += csv.format_row({builder.text(msg("Module")), builder.text(msg("Lesson")),
+            builder.text(msg("Passed")), builder.text(msg("Have video access")), builder.text(msg("Watched")),
+            builder.text(msg("Notes"))});
         for (const auto& lesson : stats.lessons)
             out += csv.format_row({lesson.module_title, lesson.name(),
                 lesson.passable ? std::to_string(lesson.passed) : "", std::to_string(lesson.opened),
                 std::to_string(lesson.watched), lesson.is_unwatched() ? builder.unwatched_text(lesson) : ""});
     }
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await audit_csv_export(app, by, course_id, table);
     co_return csv_response("course-" + std::to_string(course_id) + "-" + table + ".csv", std::move(out));
 }
 
-async::task<http::response> segment_students_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> segment_students_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto params = parse_segment_params(request, who);
-    const analytics_builder builder(app.pages, who);
+    const auto params = parse_segment_params(request, viewer);
+    const analytics_builder builder(app.pages, viewer);
     std::vector<lesson> lessons;
-    course of;
+    course course;
     nlohmann::json actions;
     auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         if (const auto terms = segment_audience(params); !terms.empty())
-            actions = site::audience_actions(tx, who, terms, params.course_id);
-        of = require_course(tx, params.course_id, "course");
+            actions = site::audience_actions(tx, viewer, terms, params.course_id);
+        course = require_course(tx, params.course_id, "course");
         lessons = load_course_lessons(tx, params.course_id);
         return list_segment_students(tx, params.course_id, params.segment, params.lesson_id, params.after,
             analytics_rows_per_page + 1);
     });
-    const bool more = drop_extra_row(found, analytics_rows_per_page);
+    const bool has_more = drop_extra_row(found, analytics_rows_per_page);
     nlohmann::json data;
     data["heading"] = segment_heading(builder, params, lessons);
     data["course_id"] = params.course_id;
-    data["course_title"] = of.name();
-    if (rights_of(who, right::exports).can_view(params.course_id))
+    data["course_title"] = course.name();
+    if (rights_of(viewer, right::exports).can_view(params.course_id))
         data["csv"] = std::string(analytics_path) + "/students/csv" + segment_query_string(params);
     if (!actions.is_null())
         actions["can_download"] = false; // the page's own file has the people without an account, too
@@ -359,29 +359,29 @@ async::task<http::response> segment_students_page(gateway& app, http::request& r
             {"of_lesson", params.segment == student_segment::passed}});
     }
     data["none"] = found.empty();
-    if (more)
+    if (has_more)
         data["further"] = std::string(analytics_path) + "/students" + segment_query_string(params) +
                           "&after=" + std::to_string(found.back().stepik_user_id);
-    co_return render_admin_page(app, who, analytics_path, "analytics_students", std::move(data));
+    co_return render_admin_page(app, viewer, analytics_path, "analytics_students", std::move(data));
 }
 
-async::task<http::response> segment_students_csv(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> segment_students_csv(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto params = parse_segment_params(request, who);
-    site::require_can_export(who, right::students, {params.course_id});
-    const analytics_builder builder(app.pages, who);
+    const auto params = parse_segment_params(request, viewer);
+    site::require_can_export(viewer, right::students, {params.course_id});
+    const analytics_builder builder(app.pages, viewer);
     const bool of_lesson = params.segment == student_segment::passed;
     const csv_writer csv(builder.seen_by.language);
-    std::vector<std::string> head{builder.text(say("Stepik ID")), builder.text(say("Email")),
-        builder.text(say("Name")), builder.text(say("Joined")), builder.text(say("Last seen on Stepik"))};
+    std::vector<std::string> head{builder.text(msg("Stepik ID")), builder.text(msg("Email")),
+        builder.text(msg("Name")), builder.text(msg("Joined")), builder.text(msg("Last seen on Stepik"))};
     if (of_lesson)
-        head.push_back(builder.text(say("Date passed (at the latest)")));
+        head.push_back(builder.text(msg("Date passed (at the latest)")));
 
-    auto at = std::make_shared<segment_params>(params);
-    auto more = [&app, at, csv, of_lesson, seen_by = builder.seen_by]() -> async::task<csv_chunk> {
+    auto cursor = std::make_shared<segment_params>(params);
+    auto next_chunk = [&app, cursor, csv, of_lesson, seen_by = builder.seen_by]() -> async::task<csv_chunk> {
         const auto rows = co_await app.db.transact([&](db::transaction& tx) {
-            return list_segment_students(
-                tx, at->course_id, at->segment, at->lesson_id, at->after, analytics_rows_per_chunk);
+            return list_segment_students(tx, cursor->course_id, cursor->segment, cursor->lesson_id,
+                cursor->after, analytics_rows_per_chunk);
         });
         csv_chunk out;
         for (const auto& student : rows) {
@@ -395,13 +395,13 @@ async::task<http::response> segment_students_csv(gateway& app, http::request& re
         }
         out.is_last = rows.size() < static_cast<std::size_t>(analytics_rows_per_chunk);
         if (!rows.empty())
-            at->after = rows.back().stepik_user_id;
+            cursor->after = rows.back().stepik_user_id;
         co_return out;
     };
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await audit_csv_export(app, by, params.course_id, params.show);
     co_return csv_stream("course-" + std::to_string(params.course_id) + "-" + params.show + ".csv",
-        csv.format_row(head), more);
+        csv.format_row(head), next_chunk);
 }
 
 async::task<http::response> analytics_route(gateway& app, api_call& call)
@@ -431,10 +431,10 @@ async::task<http::response> analytics_route(gateway& app, api_call& call)
     }
     out["days"] = nlohmann::json::array();
     for (std::size_t i = 0; i < unlocks.size(); ++i) {
-        nlohmann::json one;
-        one["day"] = format_iso_date(days[i], in_utc);
-        one["grants"] = unlocks[i];
-        out["days"].push_back(std::move(one));
+        nlohmann::json item;
+        item["day"] = format_iso_date(days[i], in_utc);
+        item["grants"] = unlocks[i];
+        out["days"].push_back(std::move(item));
     }
     co_return http::response::json(200, out);
 }
@@ -443,18 +443,18 @@ async::task<http::response> segment_students_route(gateway& app, api_call& call)
 {
     const auto course_id = path_id(call.request, "course_id");
     query_reader query(call.request);
-    const auto which =
+    const auto segment =
         site::validate_choice<student_segment>(query.text("show").value_or("enrolled"), "show");
     const auto lesson_id =
-        which == student_segment::passed ? std::optional(query.required_id("lesson")) : std::nullopt;
+        segment == student_segment::passed ? std::optional(query.required_id("lesson")) : std::nullopt;
     const auto after = query.id("cursor"); // the last Stepik id
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         require_course(tx, course_id, "course_id");
-        return list_segment_students(tx, course_id, which, lesson_id, after, limit + 1);
+        return list_segment_students(tx, course_id, segment, lesson_id, after, limit + 1);
     });
-    const std::string table = which == student_segment::passed ? "passed" : "students";
+    const std::string table = segment == student_segment::passed ? "passed" : "students";
     co_await audit_csv_export(app, call.by, course_id, table);
     co_return http::response::json(
         200, list_response("students", found, limit, &segment_student::stepik_user_id));

@@ -7,12 +7,13 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/analytics
-async::task<http::response> analytics_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> analytics_page(gateway& app, http::request& request, const visitor& viewer);
 // GET /admin/analytics/csv: ?table=lessons or days
-async::task<http::response> analytics_csv(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> analytics_csv(gateway& app, http::request& request, const visitor& viewer);
 // GET /admin/analytics/students, …/students/csv: ?show=enrolled, active or passed with a lesson
-async::task<http::response> segment_students_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> segment_students_csv(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> segment_students_page(
+    gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> segment_students_csv(gateway& app, http::request& request, const visitor& viewer);
 
 // ---- For API clients ----
 

@@ -17,116 +17,116 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // web-gateway's own actions. The other daemons have `audit_labels` in their slice.json.
 constexpr auto audit_action_labels = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"user.create", say("Account created")},
-    {"user.change", say("Account updated")},
-    {"user.rotate_code", say("Access code changed")},
-    {"user.notifications", say("Notification settings updated")},
-    {"identity.link", say("External account linked")},
-    {"identity.claim", say("Account ownership verified by the student")},
-    {"sign_in_link.create", say("Sign-in link created")},
-    {"user.merge", say("Accounts merged")},
-    {"identity.unlink", say("External account unlinked")},
-    {"telegram_link.create", say("Bot link created")},
-    {"user.impersonate", say("Staff member viewed the site as this student")},
-    {"session.start", say("Signed in")},
-    {"session.end", say("Signed out")},
-    {"session.end_all", say("Signed out on all devices")},
-    {"video.watch", say("Watched a video")},
-    {"role.assign", say("Role assigned")},
-    {"role.remove", say("Role removed")},
-    {"team.invite", say("Team invitation created")},
-    {"team.revoke_invitation", say("Team invitation revoked")},
-    {"team.accept", say("Team invitation accepted")},
-    {"team.join", say("Team member added")},
-    {"team.change", say("Team member permissions updated")},
-    {"team.remove", say("Team member removed")},
-    {"api_key.create", say("API key created")},
-    {"api_key.revoke", say("API key revoked")},
-    {"import.upload", say("Student import previewed")},
-    {"import.start", say("Students imported")},
-    {"invitation.mail", say("Email invitations sent")},
-    {"import.download", say("Import results downloaded")},
-    {"password.set", say("Password set")},
-    {"password.change", say("Password changed")},
-    {"password.remove", say("Password removed")},
-    {"second_factor.enable", say("Two-factor authentication enabled")},
-    {"second_factor.codes", say("Recovery codes generated")},
-    {"second_factor.recover", say("Recovery code used")},
-    {"second_factor.disable", say("Two-factor authentication disabled")},
-    {"secrets.discard", say("Secrets discarded after the encryption key was lost")},
-    {"second_factor.reset", say("Two-factor authentication reset")},
-    {"second_factor.bot", say("Bot staff commands enabled")},
-    {"grant.grant", say("Access granted manually")},
-    {"grant.revoke", say("Access revoked manually")},
-    {"grant.reset", say("Access reset to follow the rules")},
-    {"grant.undo", say("Action undone")},
-    {"access_expiry.set", say("Access expiry date set")},
-    {"access_expiry.remove", say("Access expiry date removed")},
-    {"course_closure.set", say("Course closed for the student")},
-    {"course_closure.remove", say("Course reopened for the student")},
-    {"contact_note.add", say("Note added")},
-    {"contact_note.delete", say("Note deleted")},
-    {"devices.increase_limit", say("Device limit increased")},
-    {"buyer.import", say("Access imported from Boomstream")},
-    {"user.delete", say("Account deleted")},
-    {"user.download", say("Personal data exported")},
-    {"course.connect", say("Course connected")},
-    {"course.change", say("Course settings updated")},
-    {"course.copy", say("Course settings copied")},
-    {"course.archive", say("Course archived")},
-    {"course.restore", say("Course restored")},
-    {"course.offer_transfer", say("Course transfer offered")},
-    {"course.cancel_transfer", say("Course transfer cancelled")},
-    {"course.transfer", say("Course transferred")},
-    {"course.sweep", say("Stepik sync interval changed")},
-    {"course.dismiss_checklist", say("Setup checklist dismissed")},
-    {"course.preview", say("Video previewed")},
-    {"course.silent_player", say("Playback confirmed without a report from the player")},
-    {"course.probe", say("Connection test started")},
-    {"course.download", say("Student list exported")},
-    {"course.subscription", say("Videos moved to another subscription")},
-    {"course.free_lessons", say("Free lessons updated")},
-    {"course.lesson_description", say("Lesson description updated")},
-    {"subscription.set", say("Boomstream subscription details updated")},
-    {"media.change", say("Lesson videos updated")},
-    {"media.upload", say("Recording sent to Boomstream")},
-    {"media.download", say("Video list exported")},
-    {"course.unlock_dates", say("Unlock dates edited")},
-    {"rule.set", say("Access rule edited")},
-    {"rule.remove", say("Access rule removed")},
-    {"sync.request", say("Stepik sync requested")},
-    {"audit.request", say("Boomstream comparison requested")},
-    {"audit_log.download", say("Audit log exported")},
-    {"boomstream.pause", say("Boomstream updates paused")},
-    {"boomstream.resume", say("Boomstream updates resumed")},
-    {"buyer.ignore", say("External Boomstream buyer ignored")},
-    {"messages.redrive", say("Failed messages retried")},
-    {"messages.discard", say("Failed messages discarded")},
-    {"faq.add", say("FAQ entry added")},
-    {"faq.change", say("FAQ entry updated")},
-    {"faq.remove", say("FAQ entry removed")},
-    {"question.answer", say("Question answered")},
-    {"question.close", say("Question closed without a reply")},
-    {"school.change", say("School branding updated")},
+    {"user.create", msg("Account created")},
+    {"user.change", msg("Account updated")},
+    {"user.rotate_code", msg("Access code changed")},
+    {"user.notifications", msg("Notification settings updated")},
+    {"identity.link", msg("External account linked")},
+    {"identity.claim", msg("Account ownership verified by the student")},
+    {"sign_in_link.create", msg("Sign-in link created")},
+    {"user.merge", msg("Accounts merged")},
+    {"identity.unlink", msg("External account unlinked")},
+    {"telegram_link.create", msg("Bot link created")},
+    {"user.impersonate", msg("Staff member viewed the site as this student")},
+    {"session.start", msg("Signed in")},
+    {"session.end", msg("Signed out")},
+    {"session.end_all", msg("Signed out on all devices")},
+    {"video.watch", msg("Watched a video")},
+    {"role.assign", msg("Role assigned")},
+    {"role.remove", msg("Role removed")},
+    {"team.invite", msg("Team invitation created")},
+    {"team.revoke_invitation", msg("Team invitation revoked")},
+    {"team.accept", msg("Team invitation accepted")},
+    {"team.join", msg("Team member added")},
+    {"team.change", msg("Team member permissions updated")},
+    {"team.remove", msg("Team member removed")},
+    {"api_key.create", msg("API key created")},
+    {"api_key.revoke", msg("API key revoked")},
+    {"import.upload", msg("Student import previewed")},
+    {"import.start", msg("Students imported")},
+    {"invitation.mail", msg("Email invitations sent")},
+    {"import.download", msg("Import results downloaded")},
+    {"password.set", msg("Password set")},
+    {"password.change", msg("Password changed")},
+    {"password.remove", msg("Password removed")},
+    {"second_factor.enable", msg("Two-factor authentication enabled")},
+    {"second_factor.codes", msg("Recovery codes generated")},
+    {"second_factor.recover", msg("Recovery code used")},
+    {"second_factor.disable", msg("Two-factor authentication disabled")},
+    {"secrets.discard", msg("Secrets discarded after the encryption key was lost")},
+    {"second_factor.reset", msg("Two-factor authentication reset")},
+    {"second_factor.bot", msg("Bot staff commands enabled")},
+    {"grant.grant", msg("Access granted manually")},
+    {"grant.revoke", msg("Access revoked manually")},
+    {"grant.reset", msg("Access reset to follow the rules")},
+    {"grant.undo", msg("Action undone")},
+    {"access_expiry.set", msg("Access expiry date set")},
+    {"access_expiry.remove", msg("Access expiry date removed")},
+    {"course_closure.set", msg("Course closed for the student")},
+    {"course_closure.remove", msg("Course reopened for the student")},
+    {"contact_note.add", msg("Note added")},
+    {"contact_note.delete", msg("Note deleted")},
+    {"devices.increase_limit", msg("Device limit increased")},
+    {"buyer.import", msg("Access imported from Boomstream")},
+    {"user.delete", msg("Account deleted")},
+    {"user.download", msg("Personal data exported")},
+    {"course.connect", msg("Course connected")},
+    {"course.change", msg("Course settings updated")},
+    {"course.copy", msg("Course settings copied")},
+    {"course.archive", msg("Course archived")},
+    {"course.restore", msg("Course restored")},
+    {"course.offer_transfer", msg("Course transfer offered")},
+    {"course.cancel_transfer", msg("Course transfer cancelled")},
+    {"course.transfer", msg("Course transferred")},
+    {"course.sweep", msg("Stepik sync interval changed")},
+    {"course.dismiss_checklist", msg("Setup checklist dismissed")},
+    {"course.preview", msg("Video previewed")},
+    {"course.silent_player", msg("Playback confirmed without a report from the player")},
+    {"course.probe", msg("Connection test started")},
+    {"course.download", msg("Student list exported")},
+    {"course.subscription", msg("Videos moved to another subscription")},
+    {"course.free_lessons", msg("Free lessons updated")},
+    {"course.lesson_description", msg("Lesson description updated")},
+    {"subscription.set", msg("Boomstream subscription details updated")},
+    {"media.change", msg("Lesson videos updated")},
+    {"media.upload", msg("Recording sent to Boomstream")},
+    {"media.download", msg("Video list exported")},
+    {"course.unlock_dates", msg("Unlock dates edited")},
+    {"rule.set", msg("Access rule edited")},
+    {"rule.remove", msg("Access rule removed")},
+    {"sync.request", msg("Stepik sync requested")},
+    {"audit.request", msg("Boomstream comparison requested")},
+    {"audit_log.download", msg("Audit log exported")},
+    {"boomstream.pause", msg("Boomstream updates paused")},
+    {"boomstream.resume", msg("Boomstream updates resumed")},
+    {"buyer.ignore", msg("External Boomstream buyer ignored")},
+    {"messages.redrive", msg("Failed messages retried")},
+    {"messages.discard", msg("Failed messages discarded")},
+    {"faq.add", msg("FAQ entry added")},
+    {"faq.change", msg("FAQ entry updated")},
+    {"faq.remove", msg("FAQ entry removed")},
+    {"question.answer", msg("Question answered")},
+    {"question.close", msg("Question closed without a reply")},
+    {"school.change", msg("School branding updated")},
 });
 
 } // namespace
 
-std::string audit_action_label(const page_translator& tr, const std::string& what)
+std::string audit_action_label(const page_translator& tr, const std::string& action)
 {
     for (const auto& s : slices::all()) // the log keeps the actions of a module that was disabled
-        if (const auto label = s.audit_labels.find(what); label != s.audit_labels.end())
+        if (const auto label = s.audit_labels.find(action); label != s.audit_labels.end())
             return tr.text(label->second);
     const auto known = std::find_if(audit_action_labels.begin(), audit_action_labels.end(),
-        [&](const auto& d) { return d.first == what; });
-    return known == audit_action_labels.end() ? what : tr.text(known->second);
+        [&](const auto& d) { return d.first == action; });
+    return known == audit_action_labels.end() ? action : tr.text(known->second);
 }
 
-nlohmann::json audit_action_options(const page_translator& tr, const std::string& chosen)
+nlohmann::json audit_action_options(const page_translator& tr, const std::string& selected)
 {
     std::map<std::string, std::string_view> by_label;
     for (const auto& [name, text] : audit_action_labels)
@@ -134,37 +134,37 @@ nlohmann::json audit_action_options(const page_translator& tr, const std::string
     for (const auto& s : slices::enabled_slices())
         for (const auto& [name, text] : s.audit_labels)
             by_label.emplace(tr.text(text), name);
-    if (!chosen.empty())
-        by_label[audit_action_label(tr, chosen)] = chosen;
+    if (!selected.empty())
+        by_label[audit_action_label(tr, selected)] = selected;
     auto out = nlohmann::json::array();
     for (const auto& [text, name] : by_label)
-        out.push_back({{"value", name}, {"text", text}, {"chosen", name == chosen}});
+        out.push_back({{"value", name}, {"text", text}, {"chosen", name == selected}});
     return out;
 }
 
-std::string audit_actor_label(const page_translator& tr, const std::string& who)
+std::string audit_actor_label(const page_translator& tr, const std::string& principal)
 {
     constexpr std::string_view scanner = "scanner: ";
-    if (who == site::admin_token)
-        return tr.text(say("Site administrator"));
-    if (who.starts_with(scanner))
-        return tr.text(say("Scanner “{title}”"), {{"title", who.substr(scanner.size())}});
-    if (who == "environment" || who == "coursegate-ctl" || who.starts_with("sign-in/") ||
-        slices::find_slice_by_source("/" + who) != nullptr)
-        return tr.text(say("System"));
-    return site::name_or_email("", who);
+    if (principal == site::admin_token)
+        return tr.text(msg("Site administrator"));
+    if (principal.starts_with(scanner))
+        return tr.text(msg("Scanner “{title}”"), {{"title", principal.substr(scanner.size())}});
+    if (principal == "environment" || principal == "coursegate-ctl" || principal.starts_with("sign-in/") ||
+        slices::find_slice_by_source("/" + principal) != nullptr)
+        return tr.text(msg("System"));
+    return site::name_or_email("", principal);
 }
 
-std::string audit_reason_text(const page_translator& tr, const std::string& why)
+std::string audit_reason_text(const page_translator& tr, const std::string& reason)
 {
     constexpr std::string_view of_import = "import of ";
-    if (why.starts_with("matched by email among "))
-        return tr.text(say("Student found on Stepik by email"));
-    if (!why.starts_with(of_import))
-        return courses::describe_stored_reason(tr, why);
-    const auto file = why.substr(of_import.size());
-    return file.empty() ? tr.text(say("import of a pasted table"))
-                        : tr.text(say("import of {file}"), {{"file", file}});
+    if (reason.starts_with("matched by email among "))
+        return tr.text(msg("Student found on Stepik by email"));
+    if (!reason.starts_with(of_import))
+        return courses::describe_stored_reason(tr, reason);
+    const auto file = reason.substr(of_import.size());
+    return file.empty() ? tr.text(msg("import of a pasted table"))
+                        : tr.text(msg("import of {file}"), {{"file", file}});
 }
 
 } // namespace coursegate::web_gateway

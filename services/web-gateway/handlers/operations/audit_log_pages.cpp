@@ -64,12 +64,12 @@ time_range parse_day(const std::string& date, const char* field, const reader& s
     return *day;
 }
 
-audit_log_params parse_audit_log_params(const http::request& request, const visitor& who)
+audit_log_params parse_audit_log_params(const http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     audit_log_params out;
-    out.filter.visible_courses = rights_of(who).viewable_courses();
-    out.filter.own = audit_user_name(who.user_id);
+    out.filter.visible_courses = rights_of(viewer).viewable_courses();
+    out.filter.own = audit_user_name(viewer.user_id);
     out.filter.person = query.text("person");
     out.filter.action = query.text("action");
     out.filter.target = query.text("target");
@@ -79,18 +79,18 @@ audit_log_params parse_audit_log_params(const http::request& request, const visi
     out.before = query.id("before");
     query.reject_unread_fields();
     if (out.filter.course_id)
-        require_can_view(who, *out.filter.course_id);
+        require_can_view(viewer, *out.filter.course_id);
     if (out.from)
-        out.filter.from = parse_day(*out.from, "from", reader_of(who)).from;
+        out.filter.from = parse_day(*out.from, "from", reader_of(viewer)).from;
     if (out.to)
-        out.filter.to = parse_day(*out.to, "to", reader_of(who)).to;
+        out.filter.to = parse_day(*out.to, "to", reader_of(viewer)).to;
     return out;
 }
 
 // An email says more than an id. The page passes a `name`; the CSV file keeps the identifier.
 std::string actor_label(const audit_row& row, const std::string& name = {})
 {
-    auto out = name_or_email(name, row.who_email.empty() ? row.actor : row.who_email);
+    auto out = name_or_email(name, row.actor_email.empty() ? row.actor : row.actor_email);
     if (row.on_behalf_of)
         out += " (" + *row.on_behalf_of + ")";
     if (row.api_key_id)
@@ -160,11 +160,11 @@ nlohmann::json row_json(const audit_row& row)
 
 } // namespace
 
-async::task<http::response> audit_log_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> audit_log_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto params = parse_audit_log_params(request, who);
-    const page_translator tr(app.pages, who);
-    const auto may = rights_of(who);
+    const auto params = parse_audit_log_params(request, viewer);
+    const page_translator tr(app.pages, viewer);
+    const auto may = rights_of(viewer);
     std::vector<course> courses;
     site::contact_links actors, targets;
     audit_titles titles;
@@ -173,13 +173,13 @@ async::task<http::response> audit_log_page(gateway& app, http::request& request,
         auto out = find_audit_rows(tx, params.filter, params.before, audit_rows_per_page + 1);
         std::ranges::for_each(out, read_stored_values);
         titles = load_audit_titles(tx, out, audited_course_ids(courses));
-        actors = {tx, who, out, &audit_row::who_id};
-        targets = {tx, who, out, &audit_row::target_id};
+        actors = {tx, viewer, out, &audit_row::actor_id};
+        targets = {tx, viewer, out, &audit_row::target_id};
         return out;
     };
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
     auto rows = co_await app.db.snapshot(body);
-    const bool more = drop_extra_row(rows, audit_rows_per_page);
+    const bool has_more = drop_extra_row(rows, audit_rows_per_page);
     nlohmann::json data;
     data["courses"] = course_filter_options(courses, params.filter.course_id);
     data["person_asked"] = params.filter.person.value_or("");
@@ -197,8 +197,8 @@ async::task<http::response> audit_log_page(gateway& app, http::request& request,
             {"before", pretty_json(row.before)}, {"after", pretty_json(row.after)},
             {"daemon", row.daemon.value_or("")},
             {"received", row.received_at ? tr.format_time(*row.received_at) : ""}});
-        actors.add_to(data["rows"].back()["actor"], row.who_id,
-            actor_label(row, row.who_id ? actors.name(*row.who_id) : audit_actor_label(tr, row.actor)));
+        actors.add_to(data["rows"].back()["actor"], row.actor_id,
+            actor_label(row, row.actor_id ? actors.name(*row.actor_id) : audit_actor_label(tr, row.actor)));
         if (row.target_id)
             targets.add_to(data["rows"].back()["target"], row.target_id,
                 name_or_email(targets.name(*row.target_id), row.target_email));
@@ -210,32 +210,32 @@ async::task<http::response> audit_log_page(gateway& app, http::request& request,
     const auto query = params.query_string();
     data["filtered"] = !query.empty();
     data["csv"] = std::string(audit_log_path) + "/csv" + (query.empty() ? "" : "?" + query.substr(1));
-    if (more)
+    if (has_more)
         data["older"] = std::string(audit_log_path) + "?before=" + std::to_string(rows.back().id) + query;
-    co_return render_admin_page(app, who, audit_log_path, "audit_log", std::move(data));
+    co_return render_admin_page(app, viewer, audit_log_path, "audit_log", std::move(data));
 }
 
-async::task<http::response> audit_log_csv(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> audit_log_csv(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto params = parse_audit_log_params(request, who);
-    const auto by = who.as_actor(request);
+    const auto params = parse_audit_log_params(request, viewer);
+    const auto by = viewer.as_actor(request);
     std::vector<std::int64_t> course_ids;
     co_await app.db.transact([&](db::transaction& tx) {
-        course_ids = audited_course_ids(list_visible_courses(tx, rights_of(who)));
+        course_ids = audited_course_ids(list_visible_courses(tx, rights_of(viewer)));
         audit_download(tx, by, "audit_log.download", "audit_log", {{"asked", params.query_string()}});
     });
-    const auto seen_by = reader_of(who);
+    const auto seen_by = reader_of(viewer);
     const auto text = [&](std::string_view msgid) { return app.pages.text(seen_by.language, msgid); };
     const csv_writer csv(seen_by.language);
-    const auto top = csv.format_row({text(say("Date and time")), text(say("Who")), text(say("Description")),
-        text(say("Action")), text(say("Target")), text(say("Reason")), text(say("IP address")),
-        text(say("Old value")), text(say("New value")), text(say("Request ID")), text(say("Recorded by"))});
+    const auto top = csv.format_row({text(msg("Date and time")), text(msg("Who")), text(msg("Description")),
+        text(msg("Action")), text(msg("Target")), text(msg("Reason")), text(msg("IP address")),
+        text(msg("Old value")), text(msg("New value")), text(msg("Request ID")), text(msg("Recorded by"))});
 
-    auto at = std::make_shared<audit_log_params>(params);
-    auto more = [&app, at, csv, seen_by, course_ids]() -> async::task<csv_chunk> {
+    auto cursor = std::make_shared<audit_log_params>(params);
+    auto next_chunk = [&app, cursor, csv, seen_by, course_ids]() -> async::task<csv_chunk> {
         audit_titles titles;
         const auto rows = co_await app.db.transact([&](db::transaction& tx) {
-            auto found = find_audit_rows(tx, at->filter, at->before, audit_rows_per_chunk);
+            auto found = find_audit_rows(tx, cursor->filter, cursor->before, audit_rows_per_chunk);
             titles = load_audit_titles(tx, found, course_ids);
             return found;
         });
@@ -248,10 +248,10 @@ async::task<http::response> audit_log_csv(gateway& app, http::request& request, 
                 row.daemon.value_or("")});
         out.is_last = rows.size() < static_cast<std::size_t>(audit_rows_per_chunk);
         if (!rows.empty())
-            at->before = rows.back().id;
+            cursor->before = rows.back().id;
         co_return out;
     };
-    co_return csv_stream("audit-log.csv", top, more);
+    co_return csv_stream("audit-log.csv", top, next_chunk);
 }
 
 async::task<http::response> audit_log_route(gateway& app, api_call& call)

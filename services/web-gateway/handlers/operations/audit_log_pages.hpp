@@ -7,8 +7,8 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/audit-log, /admin/audit-log/csv
-async::task<http::response> audit_log_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> audit_log_csv(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> audit_log_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> audit_log_csv(gateway& app, http::request& request, const visitor& viewer);
 
 // ---- For API clients ----
 

@@ -16,30 +16,30 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 using audit_term = std::pair<std::string_view, std::string_view>; // as stored, and as read
 
 // Parts of a target that people know by their number.
 constexpr auto numbered_audit_targets =
-    std::to_array<audit_term>({{"order", say("order {number}")}, {"ticket", say("ticket {number}")},
-        {"task", say("submission {number}")}, {"subscription", say("subscription {number}")}});
+    std::to_array<audit_term>({{"order", msg("order {number}")}, {"ticket", msg("ticket {number}")},
+        {"task", msg("submission {number}")}, {"subscription", msg("subscription {number}")}});
 
-constexpr auto audited_roles = std::to_array<audit_term>({{"author", say("Author")},
-    {"support", say("Support")}, {"ops", say("Operator")}, {"admin", say("Administrator")}});
+constexpr auto audited_roles = std::to_array<audit_term>({{"author", msg("Author")},
+    {"support", msg("Support")}, {"ops", msg("Operator")}, {"admin", msg("Administrator")}});
 
 // The fields that are named when an update changes them.
-constexpr auto audited_fields = std::to_array<audit_term>({{"title", say("Title")}, {"name", say("Title")},
-    {"description", say("Description")}, {"text", say("Text")}, {"texts", say("Text")},
-    {"state", say("Status")}, {"first_name", say("First name")}, {"last_name", say("Last name")},
-    {"email", say("Email")}, {"phone", say("Phone")}, {"locale", say("Language")},
-    {"time_zone", say("Time zone")}, {"stepik_user_id", say("Stepik ID")},
-    {"contact", say("Contact for students")}, {"stepik_client_id", say("Stepik keys")},
-    {"stepik_client_secret", say("Stepik keys")}, {"boomstream_api_key", say("Boomstream API key")},
-    {"default_subscription", say("Subscription")}, {"access_until", say("End of access")},
-    {"unlock_on_review", say("Access rules")}, {"unlock_mode", say("Access rules")}, {"prices", say("Price")},
-    {"amount", say("Price")}, {"percent", say("Discount")}, {"amount_off", say("Discount")},
-    {"starts_at", say("Date and time")}, {"ends_at", say("Date and time")}, {"send_at", say("Date and time")},
-    {"venue", say("Venue")}, {"capacity", say("Capacity")}, {"ticket_types", say("Tickets")}});
+constexpr auto audited_fields = std::to_array<audit_term>({{"title", msg("Title")}, {"name", msg("Title")},
+    {"description", msg("Description")}, {"text", msg("Text")}, {"texts", msg("Text")},
+    {"state", msg("Status")}, {"first_name", msg("First name")}, {"last_name", msg("Last name")},
+    {"email", msg("Email")}, {"phone", msg("Phone")}, {"locale", msg("Language")},
+    {"time_zone", msg("Time zone")}, {"stepik_user_id", msg("Stepik ID")},
+    {"contact", msg("Contact for students")}, {"stepik_client_id", msg("Stepik keys")},
+    {"stepik_client_secret", msg("Stepik keys")}, {"boomstream_api_key", msg("Boomstream API key")},
+    {"default_subscription", msg("Subscription")}, {"access_until", msg("End of access")},
+    {"unlock_on_review", msg("Access rules")}, {"unlock_mode", msg("Access rules")}, {"prices", msg("Price")},
+    {"amount", msg("Price")}, {"percent", msg("Discount")}, {"amount_off", msg("Discount")},
+    {"starts_at", msg("Date and time")}, {"ends_at", msg("Date and time")}, {"send_at", msg("Date and time")},
+    {"venue", msg("Venue")}, {"capacity", msg("Capacity")}, {"ticket_types", msg("Tickets")}});
 
 class audit_sentence_builder
 {
@@ -64,7 +64,7 @@ public:
         if (!parts_.empty())
             out += ": " + joined(parts_, ", ");
         if (const auto fields = changed_fields(); !fields.empty())
-            out += ". " + tr_.text(say("Changed: {fields}"), {{"fields", joined(fields, ", ")}});
+            out += ". " + tr_.text(msg("Changed: {fields}"), {{"fields", joined(fields, ", ")}});
         return out;
     }
 
@@ -94,10 +94,10 @@ private:
     // "501" for "lesson" in "course/5/lesson/501".
     std::string target_id(std::string_view kind) const
     {
-        const auto at = row_.target.find("/" + std::string(kind) + "/");
-        if (at == std::string::npos)
+        const auto position = row_.target.find("/" + std::string(kind) + "/");
+        if (position == std::string::npos)
             return {};
-        const auto from = at + kind.size() + 2;
+        const auto from = position + kind.size() + 2;
         return row_.target.substr(from, row_.target.find('/', from) - from);
     }
 
@@ -115,14 +115,14 @@ private:
         return title("video/" + code, typed.empty() ? code : typed);
     }
 
-    std::string joined(const std::vector<std::string>& all, std::string_view between) const
+    std::string joined(const std::vector<std::string>& all, std::string_view separator) const
     {
         constexpr std::size_t max_listed = 4;
         std::string out;
         for (std::size_t i = 0; i < std::min(all.size(), max_listed); ++i)
-            out.append(i == 0 ? "" : between).append(all[i]);
+            out.append(i == 0 ? "" : separator).append(all[i]);
         if (all.size() > max_listed)
-            out += " " + tr_.text(say("and {n} more"), {{"n", std::to_string(all.size() - max_listed)}});
+            out += " " + tr_.text(msg("and {n} more"), {{"n", std::to_string(all.size() - max_listed)}});
         return out;
     }
 
@@ -138,16 +138,16 @@ private:
             add(tr_.text(text, {{placeholder, value}}));
     }
 
-    void add_video_change(const json& was, const json& now)
+    void add_video_change(const json& previous, const json& now)
     {
-        const auto& video = now.is_null() ? was : now;
+        const auto& video = now.is_null() ? previous : now;
         const auto text =
-            now.is_null()   ? say("Removed video “{video}” from lesson “{lesson}”")
-            : was.is_null() ? say("Added video “{video}” to lesson “{lesson}”")
-            : member(was, "boom_media") != member(now, "boom_media")
-                ? say("Replaced video “{old}” with “{video}” in lesson “{lesson}”")
-                : say("Changed the title or subscription of video “{video}” in lesson “{lesson}”");
-        parts_.push_back(tr_.text(text, {{"video", video_name(video)}, {"old", video_name(was)},
+            now.is_null()        ? msg("Removed video “{video}” from lesson “{lesson}”")
+            : previous.is_null() ? msg("Added video “{video}” to lesson “{lesson}”")
+            : member(previous, "boom_media") != member(now, "boom_media")
+                ? msg("Replaced video “{old}” with “{video}” in lesson “{lesson}”")
+                : msg("Changed the title or subscription of video “{video}” in lesson “{lesson}”");
+        parts_.push_back(tr_.text(text, {{"video", video_name(video)}, {"old", video_name(previous)},
                                             {"lesson", lesson_name(scalar(member(video, "lesson_id")))}}));
     }
 
@@ -164,10 +164,10 @@ private:
             return;
         }
         constexpr auto remedies = std::to_array<audit_term>({
-            {"previous_videos", say("Removed the previous videos of lesson “{lesson}”")},
-            {"lesson_id", say("Moved the videos of lesson “{old}” to lesson “{lesson}”")},
-            {"added_to_subscription", say("Added video “{video}” of lesson “{lesson}” to the subscription")},
-            {"needs_video", say("Marked lesson “{lesson}” as needing no video")},
+            {"previous_videos", msg("Removed the previous videos of lesson “{lesson}”")},
+            {"lesson_id", msg("Moved the videos of lesson “{old}” to lesson “{lesson}”")},
+            {"added_to_subscription", msg("Added video “{video}” of lesson “{lesson}” to the subscription")},
+            {"needs_video", msg("Marked lesson “{lesson}” as needing no video")},
         });
         const auto code = scalar(latest("added_to_subscription"));
         for (const auto& [key, text] : remedies)
@@ -181,20 +181,20 @@ private:
     {
         for (const auto& [kind, text] : numbered_audit_targets)
             add(text, "number", target_id(kind));
-        add(say("“{title}”"), "title", title("row/" + std::to_string(row_.id), ""));
+        add(msg("“{title}”"), "title", title("row/" + std::to_string(row_.id), ""));
         if (row_.action.starts_with("course.")) // the page names the course beside the sentence
             return;
         for (const auto* key : {"title", "event", "subject_title", "name", "code", "host", "file"})
-            add(say("“{title}”"), "title", scalar(latest(key)));
+            add(msg("“{title}”"), "title", scalar(latest(key)));
     }
 
     void add_lessons()
     {
         const auto add_lesson = [&](const std::string& id) {
-            add(say("lesson “{lesson}”"), "lesson", lesson_name(id));
+            add(msg("lesson “{lesson}”"), "lesson", lesson_name(id));
         };
         const auto add_module = [&](const std::string& id) {
-            add(say("module “{module}”"), "module", title("module/" + id, id));
+            add(msg("module “{module}”"), "module", title("module/" + id, id));
         };
         add_lesson(target_id("lesson"));
         add_lesson(scalar(latest("lesson_id")));
@@ -202,13 +202,13 @@ private:
         if (latest("lessons").is_array())
             for (const auto& id : latest("lessons"))
                 add_lesson(scalar(id));
-        for (const auto& [one, other] : {std::pair(&after_, &before_), std::pair(&before_, &after_)}) {
+        for (const auto& [side, other] : {std::pair(&after_, &before_), std::pair(&before_, &after_)}) {
             const auto& kept = member(*other, "free_lessons");
-            for (const auto& id : member(*one, "free_lessons"))
+            for (const auto& id : member(*side, "free_lessons"))
                 if (std::find(kept.begin(), kept.end(), id) == kept.end())
-                    add(one == &after_ ? say("“{lesson}” is now free") : say("“{lesson}” is no longer free"),
+                    add(side == &after_ ? msg("“{lesson}” is now free") : msg("“{lesson}” is no longer free"),
                         "lesson", lesson_name(scalar(id)));
-            for (const auto& date : one->items()) // of "course.unlock_dates"
+            for (const auto& date : side->items()) // of "course.unlock_dates"
                 if (const auto id = date.key().substr(date.key().find('/') + 1);
                     date.key().starts_with("lesson/"))
                     add_lesson(id);
@@ -245,15 +245,15 @@ private:
         for (const auto* key : {"access_until", "until"})
             if (const auto end = base::parse_iso8601(scalar(member(after_, key)));
                 end.has_value() && has_changed(key))
-                add(say("ends {date}"), "date", tr_.format_last_day(*end));
+                add(msg("ends {date}"), "date", tr_.format_last_day(*end));
         const bool is_in_label = row_.action.ends_with(".create") || row_.action.ends_with(".enable") ||
                                  row_.action.ends_with(".disable");
         for (const auto* key : {"is_enabled", "for_buyers"})
             if (member(after_, key).is_boolean() && has_changed(key) && !is_in_label)
-                add(tr_.text(member(after_, key).get<bool>() ? say("now on") : say("now off")));
+                add(tr_.text(member(after_, key).get<bool>() ? msg("now on") : msg("now off")));
         if (row_.action == "course.change" && has_changed("state"))
-            add(tr_.text(scalar(latest("state")) == "paused" ? say("the course is paused")
-                                                             : say("the course is resumed")));
+            add(tr_.text(scalar(latest("state")) == "paused" ? msg("the course is paused")
+                                                             : msg("the course is resumed")));
     }
 
     bool has_changed(std::string_view key) const { return member(before_, key) != member(after_, key); }

@@ -62,7 +62,7 @@ std::vector<imported_buyer> import_or_ignore_buyers(db::transaction& tx, const a
         throw request_error(error_kind::not_found, slug::user_not_found,
             "Buyer not found, or no student has their email address.", "buyer");
     if (decision.buyer && !found.front().can_import())
-        throw invalid("buyer", std::string(say("No lesson in this course uses this subscription.")));
+        throw invalid("buyer", std::string(msg("No lesson in this course uses this subscription.")));
     const bool keeps = decision.action == "keep";
     for (const auto& buyer : found)
         if (buyer.can_import() && (!keeps || buyer.are_lessons_known()))
@@ -70,7 +70,7 @@ std::vector<imported_buyer> import_or_ignore_buyers(db::transaction& tx, const a
                 request_buyer_import(tx, by, course_id, buyer.id, *buyer.user_id, keeps)});
     if (out.empty() && std::ranges::any_of(found, &external_buyer::can_import))
         throw invalid("resolution",
-            std::string(say("Boomstream does not report which video this buyer can watch. Unlock that lesson "
+            std::string(msg("Boomstream does not report which video this buyer can watch. Unlock that lesson "
                             "manually, then apply the access rules.")));
     return out;
 }
@@ -78,20 +78,20 @@ std::vector<imported_buyer> import_or_ignore_buyers(db::transaction& tx, const a
 std::string describe_unlocked_lessons(const page_translator& tr, const external_buyer& buyer)
 {
     if (buyer.lessons == 0)
-        return tr.text(say("no lessons unlocked in this course"));
+        return tr.text(msg("no lessons unlocked in this course"));
     if (!buyer.are_lessons_known())
-        return tr.text(say("one video; Boomstream does not say which"));
+        return tr.text(msg("one video; Boomstream does not say which"));
     return buyer.lessons <= 3 ? buyer.lesson_titles
-                              : tr.plural(say("{n} lesson"), say("{n} lessons"), buyer.lessons);
+                              : tr.plural(msg("{n} lesson"), msg("{n} lessons"), buyer.lessons);
 }
 
 nlohmann::json refusals_view(const page_translator& tr, const std::vector<unfinished_import>& imports)
 {
     std::map<std::string, std::string> students; // by reason
-    for (const auto& one : imports)
-        if (one.refusal) {
-            auto& emails = students[*one.refusal];
-            emails += (emails.empty() ? "" : ", ") + one.email;
+    for (const auto& buyer : imports)
+        if (buyer.refusal) {
+            auto& emails = students[*buyer.refusal];
+            emails += (emails.empty() ? "" : ", ") + buyer.email;
         }
     auto out = nlohmann::json::array();
     for (const auto& [reason, emails] : students)
@@ -102,30 +102,30 @@ nlohmann::json refusals_view(const page_translator& tr, const std::vector<unfini
 } // namespace
 
 // As import_or_ignore_buyers.
-async::task<http::response> add_devices_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> add_devices_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
     const auto course_id = submitted.id("course");
     const auto user_id = validate_uuid(submitted.text("user"), "user");
     submitted.reject_unread_fields();
-    require_can_repair(who, course_id);
-    const auto by = who.as_actor(request);
+    require_can_repair(viewer, course_id);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
-        const auto student = require_student(tx, scope_of(staff_member_of(who)), user_id);
+        const auto student = require_student(tx, scope_of(staff_member_of(viewer)), user_id);
         request_more_devices(tx, by, student.user.id, course_id);
     });
     co_return http::response::redirect(std::string(health_path) + "?done=devices");
 }
 
-async::task<http::response> external_buyers_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> external_buyers_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto course_id = query.required_id("course");
     const bool is_after_import = query.text("done").has_value();
     query.reject_unread_fields();
-    require_can_view(who, course_id);
-    const auto scope = scope_of(staff_member_of(who));
+    require_can_view(viewer, course_id);
+    const auto scope = scope_of(staff_member_of(viewer));
     std::string title;
     external_buyer_counts count;
     std::vector<unfinished_import> imports;
@@ -135,20 +135,20 @@ async::task<http::response> external_buyers_page(gateway& app, http::request& re
         count = count_external_buyers(tx, scope, course_id);
         return external_buyers_of(tx, scope, course_id, 0, max_buyers_shown);
     });
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["course_id"] = course_id;
     data["course_title"] = title;
-    data["count"] = tr.plural(say("Boomstream has {n} buyer created outside Coursegate."),
-        say("Boomstream has {n} buyers created outside Coursegate."), count.all);
+    data["count"] = tr.plural(msg("Boomstream has {n} buyer created outside Coursegate."),
+        msg("Boomstream has {n} buyers created outside Coursegate."), count.all);
     if (count.matched_student_count > 0)
         data["count"] = data["count"].get<std::string>() + " " +
-                        tr.plural(say("{n} of them matches an existing student."),
-                            say("{n} of them match existing students."), count.matched_student_count);
+                        tr.plural(msg("{n} of them matches an existing student."),
+                            msg("{n} of them match existing students."), count.matched_student_count);
     data["none"] = count.all == 0;
-    const bool may = rights_of(who).can_edit(course_id);
+    const bool can_edit = rights_of(viewer).can_edit(course_id);
     const auto offers = [&](bool are_lessons_known) {
-        return may && std::ranges::any_of(found, [&](const external_buyer& b) {
+        return can_edit && std::ranges::any_of(found, [&](const external_buyer& b) {
             return b.can_import() && b.are_lessons_known() == are_lessons_known;
         });
     };
@@ -159,45 +159,46 @@ async::task<http::response> external_buyers_page(gateway& app, http::request& re
     data["is_importing"] = is_importing;
     data["is_imported"] = is_after_import && imports.empty();
     data["refusals"] = refusals_view(tr, imports);
-    data["may_decide"] = may;
-    data["may_leave"] = may && count.ignored < count.all;
+    data["may_decide"] = can_edit;
+    data["may_leave"] = can_edit && count.ignored < count.all;
     data["rows"] = nlohmann::json::array();
     for (const auto& buyer : found) {
-        nlohmann::json one;
-        one["buyer_id"] = base::to_string(buyer.id);
-        one["email"] = buyer.email;
-        one["student_path"] = buyer.user_id ? student_page_path(*buyer.user_id) : std::string();
-        one["student"] = buyer.name.empty() ? buyer.email : buyer.name;
-        one["opens"] = describe_unlocked_lessons(tr, buyer);
-        one["until"] = buyer.ends_at ? tr.format_last_day(*buyer.ends_at) : tr.text(say("no expiry date"));
-        one["takes"] = may && buyer.can_import() && buyer.are_lessons_known();
-        one["takes_by_rules"] = may && buyer.can_import() && !buyer.are_lessons_known();
-        data["rows"].push_back(std::move(one));
+        nlohmann::json item;
+        item["buyer_id"] = base::to_string(buyer.id);
+        item["email"] = buyer.email;
+        item["student_path"] = buyer.user_id ? student_page_path(*buyer.user_id) : std::string();
+        item["student"] = buyer.name.empty() ? buyer.email : buyer.name;
+        item["opens"] = describe_unlocked_lessons(tr, buyer);
+        item["until"] = buyer.ends_at ? tr.format_last_day(*buyer.ends_at) : tr.text(msg("no expiry date"));
+        item["takes"] = can_edit && buyer.can_import() && buyer.are_lessons_known();
+        item["takes_by_rules"] = can_edit && buyer.can_import() && !buyer.are_lessons_known();
+        data["rows"].push_back(std::move(item));
     }
     data["more"] = count.all > max_buyers_shown;
-    auto out = render_admin_page(app, who, health_path, "external_buyers", std::move(data));
+    auto out = render_admin_page(app, viewer, health_path, "external_buyers", std::move(data));
     if (is_importing)
         out.headers.set("Refresh", "2"); // shows the result without a script
     co_return out;
 }
 
-async::task<http::response> external_buyers_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> external_buyers_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
     const auto course_id = submitted.id("course");
     const auto by_rules = submitted.text_or("by_rules", ""); // one buyer, whatever the resolution says
-    const auto what = by_rules.empty() ? submitted.text("what") : by_rules; // take, leave, or one buyer
+    const auto choice = by_rules.empty() ? submitted.text("what") : by_rules; // take, leave, or one buyer
     buyer_decision decision;
-    decision.action = what == "leave" ? what : validate_buyer_action(submitted.text_or("resolution", "keep"));
+    decision.action =
+        choice == "leave" ? choice : validate_buyer_action(submitted.text_or("resolution", "keep"));
     submitted.text_or("resolution", "");
     if (!by_rules.empty())
         decision.action = "rules";
-    if (what != "take" && what != "leave")
-        decision.buyer = validate_uuid(what, "what");
-    const auto by = actor_with_reason(who, request, submitted);
+    if (choice != "take" && choice != "leave")
+        decision.buyer = validate_uuid(choice, "what");
+    const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
-    require_can_edit(who, course_id);
-    const auto scope = scope_of(staff_member_of(who));
+    require_can_edit(viewer, course_id);
+    const auto scope = scope_of(staff_member_of(viewer));
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
         import_or_ignore_buyers(tx, by, scope, course_id, decision);
@@ -243,7 +244,7 @@ async::task<http::response> buyer_decision_route(gateway& app, api_call& call)
     buyer_decision decision;
     decision.action = validate_buyer_action(body.text("resolution"));
     decision.buyer = body.optional_text("buyer", validate_uuid);
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     const auto scope = scope_of(call.staff);
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {

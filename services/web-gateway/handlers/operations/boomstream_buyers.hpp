@@ -8,12 +8,12 @@
 namespace coursegate::web_gateway {
 
 // POST /admin/problems/devices: the button beside a student on the Health page
-async::task<http::response> add_devices_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> add_devices_form(gateway& app, http::request& request, const visitor& viewer);
 
 // GET /admin/problems/external-buyers?course=: the external buyers, and what importing them would mean
-async::task<http::response> external_buyers_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> external_buyers_page(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/problems/external-buyers
-async::task<http::response> external_buyers_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> external_buyers_form(gateway& app, http::request& request, const visitor& viewer);
 
 // GET /v1/courses/{course_id}/external-buyers
 async::task<http::response> list_external_buyers_route(gateway& app, api_call& call);

@@ -16,9 +16,9 @@
 namespace coursegate::web_gateway {
 namespace {
 
-void require_operator(const staff_rights& may)
+void require_operator(const staff_rights& rights)
 {
-    if (!may.repairs)
+    if (!rights.repairs_all)
         throw request_error(error_kind::forbidden, slug::forbidden,
             "Only operators and admins can pause Boomstream updates.", "");
 }
@@ -31,10 +31,10 @@ void set_writes_paused(db::transaction& tx, const actor& by, bool paused)
         resume_writes(tx, by);
 }
 
-nlohmann::json pause_status_json(db::transaction& tx, const staff_rights& may)
+nlohmann::json pause_status_json(db::transaction& tx, const staff_rights& rights)
 {
     const auto pause = find_write_pause(tx);
-    const auto waiting = count_waiting_writes(tx, may.viewable_courses());
+    const auto waiting = count_waiting_writes(tx, rights.viewable_courses());
     nlohmann::json out;
     out["paused"] = pause.has_value();
     out["since"] = pause ? json_of(std::optional(pause->since)) : nlohmann::json();
@@ -47,37 +47,37 @@ nlohmann::json pause_status_json(db::transaction& tx, const staff_rights& may)
 
 } // namespace
 
-nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, const staff_rights& may)
+nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, const staff_rights& rights)
 {
     nlohmann::json out;
-    out["may_switch"] = may.repairs;
+    out["may_switch"] = rights.repairs_all;
     const auto pause = find_write_pause(tx);
     out["goes_on"] = !pause;
     if (!pause)
         return out;
-    const auto waiting = count_waiting_writes(tx, may.viewable_courses());
+    const auto waiting = count_waiting_writes(tx, rights.viewable_courses());
     auto& paused = out["paused"];
-    paused["sentence"] = tr.text(say("Boomstream updates were paused by {who} ({when}): {why}"),
+    paused["sentence"] = tr.text(msg("Boomstream updates were paused by {who} ({when}): {why}"),
         {{"when", tr.format_time(pause->since)}, {"who", name_or_email("", pause->by)},
             {"why", pause->reason}});
-    paused["waits"] = tr.plural(say("{n} video is queued for unlocking."),
-                          say("{n} videos are queued for unlocking."), waiting.unlock_count) +
+    paused["waits"] = tr.plural(msg("{n} video is queued for unlocking."),
+                          msg("{n} videos are queued for unlocking."), waiting.unlock_count) +
                       " " +
-                      tr.plural(say("{n} other update is pending."), say("{n} other updates are pending."),
+                      tr.plural(msg("{n} other update is pending."), msg("{n} other updates are pending."),
                           waiting.lock_count + waiting.update_count);
     return out;
 }
 
 // A crash before COMMIT changes nothing; after COMMIT the switch holds for all daemons.
-async::task<http::response> write_pause_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> write_pause_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
-    const auto what = submitted.text("what");
-    const auto by = actor_with_reason(who, request, submitted);
+    const auto action = submitted.text("what");
+    const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
-    require_operator(rights_of(who));
-    site::validate_one_of(what, "what", {"pause", "resume"});
-    co_await app.db.transact([&](db::transaction& tx) { set_writes_paused(tx, by, what == "pause"); });
+    require_operator(rights_of(viewer));
+    site::validate_one_of(action, "what", {"pause", "resume"});
+    co_await app.db.transact([&](db::transaction& tx) { set_writes_paused(tx, by, action == "pause"); });
     co_return http::response::redirect("/admin/problems?done=writes");
 }
 
@@ -94,7 +94,7 @@ async::task<http::response> set_write_pause_route(gateway& app, api_call& call)
 {
     body_reader body(call.request);
     const auto paused = body.flag("paused");
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_operator(call.staff.rights);

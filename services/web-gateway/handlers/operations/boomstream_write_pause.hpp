@@ -12,10 +12,10 @@ namespace coursegate::web_gateway {
 
 // For the Health page: since when writes are paused, by whom and why, how much waits, and the switch for those who may
 // use it.
-nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, const staff_rights& may);
+nlohmann::json write_pause_json(db::transaction& tx, const page_translator& tr, const staff_rights& rights);
 
 // POST /admin/problems/write-pause
-async::task<http::response> write_pause_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> write_pause_form(gateway& app, http::request& request, const visitor& viewer);
 
 // GET /v1/boomstream/write-pause
 async::task<http::response> write_pause_route(gateway& app, api_call& call);

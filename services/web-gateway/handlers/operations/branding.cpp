@@ -87,7 +87,7 @@ nlohmann::json branding_json(const school_branding& branding)
 }
 
 http::response render_branding_page(
-    gateway& app, const visitor& who, const school_branding& branding, const std::string& error = {})
+    gateway& app, const visitor& viewer, const school_branding& branding, const std::string& error = {})
 {
     nlohmann::json data;
     data["school_name"] = branding.name;
@@ -95,13 +95,13 @@ http::response render_branding_page(
     data["shown_logo"] = logo_path(branding);
     data["error"] = error;
     return render_admin_page(
-        app, who, "/admin/school", "branding", std::move(data), error.empty() ? 200 : 422);
+        app, viewer, "/admin/school", "branding", std::move(data), error.empty() ? 200 : 422);
 }
 
-async::task<bool> may_brand(gateway& app, const visitor& who)
+async::task<bool> may_brand(gateway& app, const visitor& viewer)
 {
     co_return co_await app.db.read_once(
-        [&](db::transaction& tx) { return may_brand_school(tx, who.user_id); });
+        [&](db::transaction& tx) { return may_brand_school(tx, viewer.user_id); });
 }
 
 request_error branding_forbidden()
@@ -122,28 +122,28 @@ async::task<school_branding> update_branding(gateway& app, const actor& by, cons
 
 } // namespace
 
-async::task<http::response> branding_page(gateway& app, http::request&, const visitor& who)
+async::task<http::response> branding_page(gateway& app, http::request&, const visitor& viewer)
 {
-    if (!rights_of(who).can_edit_any())
+    if (!rights_of(viewer).can_edit_any())
         throw branding_forbidden();
-    if (const bool is_allowed = co_await may_brand(app, who); !is_allowed) {
+    if (const bool is_allowed = co_await may_brand(app, viewer); !is_allowed) {
         const nlohmann::json data{{"is_shared", true}};
-        co_return render_admin_page(app, who, "/admin/school", "branding", data);
+        co_return render_admin_page(app, viewer, "/admin/school", "branding", data);
     }
     const auto now = co_await app.db.read_once(load_branding);
-    co_return render_branding_page(app, who, now);
+    co_return render_branding_page(app, viewer, now);
 }
 
-async::task<http::response> check_may_brand(gateway& app, http::request&, const visitor& who)
+async::task<http::response> check_may_brand(gateway& app, http::request&, const visitor& viewer)
 {
-    if (const bool is_allowed = co_await may_brand(app, who); !is_allowed)
+    if (const bool is_allowed = co_await may_brand(app, viewer); !is_allowed)
         throw branding_forbidden();
     co_return http::response::text(204, "");
 }
 
-async::task<http::response> branding_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> branding_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    co_await check_may_brand(app, request, who);
+    co_await check_may_brand(app, request, viewer);
     std::string error;
     branding_input params;
     try {
@@ -152,13 +152,13 @@ async::task<http::response> branding_form(gateway& app, http::request& request, 
     catch (const request_error& rejection) {
         if (rejection.field().empty())
             throw;
-        error = record_form_error(app.pages, who, rejection).sentence;
+        error = record_form_error(app.pages, viewer, rejection).sentence;
     }
     if (!error.empty()) {
         const auto now = co_await app.db.read_once(load_branding);
-        co_return render_branding_page(app, who, now, error);
+        co_return render_branding_page(app, viewer, now, error);
     }
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto now = co_await update_branding(app, by, params);
     apply_branding(now);
     co_return http::response::redirect("/admin/school");

@@ -8,10 +8,10 @@
 namespace coursegate::web_gateway {
 
 // GET and POST /admin/school
-async::task<http::response> branding_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> branding_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> branding_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> branding_form(gateway& app, http::request& request, const visitor& viewer);
 // The upload check of that form.
-async::task<http::response> check_may_brand(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> check_may_brand(gateway& app, http::request& request, const visitor& viewer);
 
 // GET and PUT /v1/school
 async::task<http::response> branding_route(gateway& app, api_call& call);

@@ -56,9 +56,9 @@ std::string path_with_filter(search_fields search, const std::string& name, cons
 }
 
 async::task<dead_letter_filter> build_dead_letter_filter(
-    gateway& app, const visitor& who, search_fields search)
+    gateway& app, const visitor& viewer, search_fields search)
 {
-    if (!rights_of(who).repairs)
+    if (!rights_of(viewer).repairs_all)
         throw request_error(error_kind::not_found, slug::not_found, "Page not found.");
     dead_letter_filter out;
     if (search.contains("message"))
@@ -69,7 +69,7 @@ async::task<dead_letter_filter> build_dead_letter_filter(
     for (const auto* const name : {"from", "to"}) {
         if (!search.contains(name))
             continue;
-        const auto day = parse_day_range(search[name], reader_of(who));
+        const auto day = parse_day_range(search[name], reader_of(viewer));
         if (!day)
             throw invalid(name, "Invalid date. Use the format 2026-11-26.");
         if (name == std::string_view("from"))
@@ -82,7 +82,8 @@ async::task<dead_letter_filter> build_dead_letter_filter(
         out.to = std::min(out.to.value_or(seen), seen);
     }
     if (search.contains("student")) {
-        auto people = co_await find_matching_people(app, scope_of(staff_member_of(who)), search["student"]);
+        auto people =
+            co_await find_matching_people(app, scope_of(staff_member_of(viewer)), search["student"]);
         out.people = std::move(people);
     }
     co_return out;
@@ -100,16 +101,16 @@ std::string dead_letter_summary(
     const texts::values args{{"student", names.student}, {"lesson", names.lesson}, {"course", names.course}};
     if (!names.student.empty() && !names.lesson.empty()) {
         if (message.type == "lesson_passed" || message.type == "grant_requested")
-            return tr.text(say("{student}: the video for “{lesson}” failed to unlock."), args);
+            return tr.text(msg("{student}: the video for “{lesson}” failed to unlock."), args);
         if (message.type == "grant_issued")
-            return tr.text(say("{student} was not notified that “{lesson}” is unlocked."), args);
-        return tr.text(say("{student}, “{lesson}”: an update failed."), args);
+            return tr.text(msg("{student} was not notified that “{lesson}” is unlocked."), args);
+        return tr.text(msg("{student}, “{lesson}”: an update failed."), args);
     }
     if (!names.student.empty())
-        return tr.text(say("{student}: an update failed."), args);
+        return tr.text(msg("{student}: an update failed."), args);
     if (!names.course.empty())
-        return tr.text(say("{course}: an update failed."), args);
-    return tr.text(say("A message not related to any user or course."));
+        return tr.text(msg("{course}: an update failed."), args);
+    return tr.text(msg("A message not related to any user or course."));
 }
 
 nlohmann::json dead_letter_row_json(
@@ -132,8 +133,8 @@ struct dead_letter_group
 std::vector<dead_letter_group> group_by_cause(const std::map<std::string, dead_letter_matches>& found)
 {
     std::map<std::pair<std::string, std::string>, dead_letter_group> groups;
-    for (const auto& [queue, in_it] : found)
-        for (const auto& m : in_it.messages) {
+    for (const auto& [queue, matches] : found)
+        for (const auto& m : matches.messages) {
             auto& group = groups[{queue, dead_letter_cause(m)}];
             group.messages.push_back(&m);
         }
@@ -161,24 +162,25 @@ std::string failure_period_text(const page_translator& tr, const dead_letter_gro
 
 std::string message_count_text(const page_translator& tr, std::size_t count)
 {
-    return tr.plural(say("{n} message"), say("{n} messages"), static_cast<std::int64_t>(count));
+    return tr.plural(msg("{n} message"), msg("{n} messages"), static_cast<std::int64_t>(count));
 }
 
 // What a redrive of all that is shown would do.
 nlohmann::json redrive_preview_json(const page_translator& tr, const search_fields& search,
     const std::string& queue, const dead_letter_matches& found)
 {
-    const auto done =
+    const auto processed_count =
         std::count_if(found.messages.begin(), found.messages.end(), [](const auto& m) { return m.is_done; });
-    const auto back = std::ssize(found.messages) - done;
+    const auto back = std::ssize(found.messages) - processed_count;
     nlohmann::json out{{"back", ""}, {"done", ""}};
     if (back > 0)
         out["back"] =
-            tr.plural(say("{n} message will be retried."), say("{n} messages will be retried."), back);
-    if (done > 0)
+            tr.plural(msg("{n} message will be retried."), msg("{n} messages will be retried."), back);
+    if (processed_count > 0)
         out["done"] =
-            tr.plural(say("{n} was already processed and will be skipped and removed from this list."),
-                say("{n} were already processed and will be skipped and removed from this list."), done);
+            tr.plural(msg("{n} was already processed and will be skipped and removed from this list."),
+                msg("{n} were already processed and will be skipped and removed from this list."),
+                processed_count);
     auto kept = search;
     kept["queue"] = queue;
     kept.emplace("seen", base::to_iso8601(tr.now()));
@@ -204,52 +206,52 @@ nlohmann::json dead_letter_group_json(
 
 } // namespace
 
-async::task<http::response> dead_letters_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> dead_letters_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto search = read_search_fields([&](const char* name) { return query.text(name); });
     query.reject_unread_fields();
-    const auto which = co_await build_dead_letter_filter(app, who, search);
+    const auto filter = co_await build_dead_letter_filter(app, viewer, search);
     std::vector<std::pair<std::string, std::size_t>> queues{{search_field(search, "queue"), 0}};
     if (queues[0].first.empty())
         queues = co_await app.dead_letters.list();
     std::map<std::string, dead_letter_matches> found;
     for (const auto& [queue, count] : queues) {
-        auto in_it = co_await search_dead_letters(app, queue, which);
-        if (!in_it.messages.empty())
-            found.emplace(queue, std::move(in_it));
+        auto matches = co_await search_dead_letters(app, queue, filter);
+        if (!matches.messages.empty())
+            found.emplace(queue, std::move(matches));
     }
 
     auto groups = group_by_cause(found);
-    const bool is_cut = groups.size() > max_causes;
+    const bool is_truncated = groups.size() > max_causes;
     groups.resize(std::min(groups.size(), max_causes));
-    std::vector<failed_message> shown;
+    std::vector<failed_message> listed_messages;
     for (const auto& group : groups)
         for (std::size_t i = 0; i < std::min(group.messages.size(), max_per_cause); ++i)
-            shown.push_back(*group.messages[i]);
-    const auto may = rights_of(who);
+            listed_messages.push_back(*group.messages[i]);
+    const auto may = rights_of(viewer);
     std::vector<subject_names> names;
     std::vector<course> courses;
     co_await app.db.snapshot([&](db::transaction& tx) {
-        names = load_subject_names(tx, scope_of(staff_member_of(who)), shown);
+        names = load_subject_names(tx, scope_of(staff_member_of(viewer)), listed_messages);
         courses = list_visible_courses(tx, may);
     });
 
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     for (const auto* const name : {"cause", "student", "from", "to"})
         data["asked"][name] = search_field(search, name);
-    data["courses"] = course_filter_options(courses, which.course_id);
+    data["courses"] = course_filter_options(courses, filter.course_id);
     data["filtered"] = !search.empty();
     data["groups"] = nlohmann::json::array();
     std::size_t ordinal = 0;
     for (const auto& group : groups) {
-        auto one = dead_letter_group_json(tr, search, group);
-        one["number"] = data["groups"].size();
-        one["narrows"] = groups.size() > 1;
-        one["rows"] = nlohmann::json::array();
+        auto item = dead_letter_group_json(tr, search, group);
+        item["number"] = data["groups"].size();
+        item["narrows"] = groups.size() > 1;
+        item["rows"] = nlohmann::json::array();
         for (std::size_t i = 0; i < std::min(group.messages.size(), max_per_cause); ++i, ++ordinal) {
-            const auto& message = shown[ordinal];
+            const auto& message = listed_messages[ordinal];
             auto row = dead_letter_row_json(tr, message, names[ordinal]);
             row["path"] = "";
             if (group.messages.size() > 1 && !message.message_id.empty())
@@ -257,101 +259,101 @@ async::task<http::response> dead_letters_page(gateway& app, http::request& reque
             row["inside"] = {{"type", message.type}, {"message_id", message.message_id},
                 {"handler", message.handler}, {"reason", message.reason},
                 {"body", is_utf8(message.body) ? message.body : std::string("(binary data)")}};
-            one["rows"].push_back(std::move(row));
+            item["rows"].push_back(std::move(row));
         }
-        one["more"] = group.messages.size() > max_per_cause;
-        data["groups"].push_back(std::move(one));
+        item["more"] = group.messages.size() > max_per_cause;
+        data["groups"].push_back(std::move(item));
     }
     data["none"] = groups.empty();
     if (found.size() == 1)
         data["plan"] = redrive_preview_json(tr, search, found.begin()->first, found.begin()->second);
     data["more"] =
-        is_cut || std::any_of(found.begin(), found.end(), [](const auto& f) { return f.second.more; });
-    co_return render_admin_page(app, who, dead_letters_section, "dead_letters", std::move(data));
+        is_truncated || std::any_of(found.begin(), found.end(), [](const auto& f) { return f.second.more; });
+    co_return render_admin_page(app, viewer, dead_letters_section, "dead_letters", std::move(data));
 }
 
-async::task<http::response> dead_letters_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> dead_letters_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
     const auto search = read_search_fields([&](const char* name) { return submitted.text_if_sent(name); });
     const bool forgets = submitted.text_or("do", "") == "discard";
-    const auto by = actor_with_reason(who, request, submitted);
+    const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
-    const auto which = co_await build_dead_letter_filter(app, who, search);
+    const auto filter = co_await build_dead_letter_filter(app, viewer, search);
     const auto queue = search_field(search, "queue");
     if (queue.empty())
         throw request_error(error_kind::not_found, slug::not_found, "Queue not found.", "queue");
-    const auto found = co_await search_dead_letters(app, queue, which);
+    const auto found = co_await search_dead_letters(app, queue, filter);
     if (found.messages.empty()) // pressed twice
         co_return http::response::redirect(std::string(dead_letters_path));
     if (forgets) {
-        co_await discard_dead_letters(app, by, queue, which, found);
+        co_await discard_dead_letters(app, by, queue, filter, found);
         co_return http::response::redirect(std::string(dead_letters_section) + "?done=discarded");
     }
     const auto id = co_await app.db.transact(
-        [&](db::transaction& tx) { return record_redrive(tx, by, queue, which, found); });
+        [&](db::transaction& tx) { return record_redrive(tx, by, queue, filter, found); });
     co_await execute_redrive(app, id);
     co_return http::response::redirect(
         std::string(dead_letters_section) + "/redrives/" + base::to_string(id));
 }
 
-async::task<http::response> redrive_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> redrive_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "redrive_id");
-    const auto asked = co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
-    if (!asked || !rights_of(who).repairs)
-        co_return app.pages.error_page(404, reader_of(who));
-    const auto result = co_await load_redrive_result(app, *asked);
+    const auto redrive = co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
+    if (!redrive || !rights_of(viewer).repairs_all)
+        co_return app.pages.error_page(404, reader_of(viewer));
+    const auto result = co_await load_redrive_result(app, *redrive);
 
-    const page_translator tr(app.pages, who);
-    std::vector<failed_message> shown;
+    const page_translator tr(app.pages, viewer);
+    std::vector<failed_message> listed_messages;
     std::vector<std::string> outcomes;
     std::vector<subject_names> names;
     co_await app.db.snapshot([&](db::transaction& tx) {
-        shown = result.failed_again;
-        shown.resize(std::min(shown.size(), max_result_rows));
-        outcomes.assign(shown.size(), tr.text(say("failed again")));
+        listed_messages = result.failed_again;
+        listed_messages.resize(std::min(listed_messages.size(), max_result_rows));
+        outcomes.assign(listed_messages.size(), tr.text(msg("failed again")));
         const auto add = [&](std::vector<std::string> ids, std::string_view outcome) {
-            ids.resize(std::min(ids.size(), max_result_rows - shown.size()));
+            ids.resize(std::min(ids.size(), max_result_rows - listed_messages.size()));
             for (auto& m : load_logged_messages(tx, ids)) {
-                shown.push_back(std::move(m));
+                listed_messages.push_back(std::move(m));
                 outcomes.push_back(tr.text(outcome));
             }
         };
-        add(result.pending, say("retrying"));
-        add(result.done, say("done"));
-        add(asked->previously_processed, say("already processed"));
-        names = load_subject_names(tx, scope_of(staff_member_of(who)), shown);
+        add(result.pending, msg("retrying"));
+        add(result.done, msg("done"));
+        add(redrive->previously_processed, msg("already processed"));
+        names = load_subject_names(tx, scope_of(staff_member_of(viewer)), listed_messages);
     });
 
     nlohmann::json data;
-    const auto total = asked->requeued_message_ids.size();
-    const auto over = result.done.size() + result.failed_again.size();
+    const auto total = redrive->requeued_message_ids.size();
+    const auto finished_count = result.done.size() + result.failed_again.size();
     data["total"] = total;
-    data["over"] = over;
-    data["runs"] = over < total;
+    data["over"] = finished_count;
+    data["runs"] = finished_count < total;
     data["progress"] = tr.text(
-        say("{done} of {total} messages"), {{"done", tr.number(static_cast<std::int64_t>(over))},
+        msg("{done} of {total} messages"), {{"done", tr.number(static_cast<std::int64_t>(finished_count))},
                                                {"total", tr.number(static_cast<std::int64_t>(total))}});
     const auto count = [&](const char* name, std::size_t n) {
         data["counts"][name] = tr.number(static_cast<std::int64_t>(n));
     };
     count("done", result.done.size());
-    count("previously_processed", asked->previously_processed.size());
+    count("previously_processed", redrive->previously_processed.size());
     count("failed_again", result.failed_again.size());
     count("in_queue", result.pending.size());
     if (!result.failed_again.empty())
-        data["failed_path"] = path_with_filter({}, "queue", asked->queue);
+        data["failed_path"] = path_with_filter({}, "queue", redrive->queue);
     data["rows"] = nlohmann::json::array();
-    for (std::size_t i = 0; i < shown.size(); ++i) {
-        auto row = dead_letter_row_json(tr, shown[i], names[i]);
+    for (std::size_t i = 0; i < listed_messages.size(); ++i) {
+        auto row = dead_letter_row_json(tr, listed_messages[i], names[i]);
         row["outcome"] = outcomes[i];
-        row["cause"] = dead_letter_cause(shown[i]);
+        row["cause"] = dead_letter_cause(listed_messages[i]);
         data["rows"].push_back(std::move(row));
     }
-    data["cut"] = total + asked->previously_processed.size() > shown.size();
-    const bool auto_refreshes = over < total && tr.now() - asked->at < auto_refresh_period;
-    auto out = render_admin_page(app, who, dead_letters_section, "redrive", std::move(data));
+    data["cut"] = total + redrive->previously_processed.size() > listed_messages.size();
+    const bool auto_refreshes = finished_count < total && tr.now() - redrive->at < auto_refresh_period;
+    auto out = render_admin_page(app, viewer, dead_letters_section, "redrive", std::move(data));
     if (auto_refreshes)
         out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;

@@ -8,10 +8,10 @@
 namespace coursegate::web_gateway {
 
 // GET, POST /admin/problems/dead-letters
-async::task<http::response> dead_letters_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> dead_letters_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> dead_letters_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> dead_letters_form(gateway& app, http::request& request, const visitor& viewer);
 // GET /admin/problems/redrives/{redrive_id}
-async::task<http::response> redrive_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> redrive_page(gateway& app, http::request& request, const visitor& viewer);
 
 // GET /v1/dead-letters
 async::task<http::response> list_dead_letters_route(gateway& app, api_call& call);

@@ -18,7 +18,7 @@ constexpr int max_dead_letters = 20'000; // of one response
 
 void require_ops_or_admin(const api_call& call)
 {
-    if (!call.staff.rights.repairs)
+    if (!call.staff.rights.repairs_all)
         throw request_error(
             error_kind::forbidden, slug::forbidden, "Only operators and admins can manage failed messages.");
 }
@@ -107,12 +107,12 @@ async::task<http::response> preview_dead_letters_route(gateway& app, api_call& c
     const auto queue = queue_from_path(call.request);
     query_reader query(call.request);
     std::optional<std::string> student;
-    auto which = read_dead_letter_filter(&query_reader::text, query, query.id("course"), student);
+    auto filter = read_dead_letter_filter(&query_reader::text, query, query.id("course"), student);
     const auto limit = static_cast<std::size_t>(query.limit(50, max_dead_letters));
     query.reject_unread_fields();
     if (student)
-        which.people = co_await require_matching_people(app, call, *student);
-    const auto found = co_await search_dead_letters(app, queue, which);
+        filter.people = co_await require_matching_people(app, call, *student);
+    const auto found = co_await search_dead_letters(app, queue, filter);
     const auto& all = found.messages;
     nlohmann::json out;
     out["found"] = all.size();
@@ -133,23 +133,23 @@ async::task<http::response> redrive_route(gateway& app, api_call& call)
     const auto queue = queue_from_path(call.request);
     body_reader body(call.request);
     std::optional<std::string> student;
-    auto which =
+    auto filter =
         read_dead_letter_filter(&body_reader::optional_text, body, body.optional_integer("course"), student);
     const bool forgets = body.optional_flag("discard").value_or(false);
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     if (student)
-        which.people = co_await require_matching_people(app, call, *student);
-    const auto found = co_await search_dead_letters(app, queue, which);
+        filter.people = co_await require_matching_people(app, call, *student);
+    const auto found = co_await search_dead_letters(app, queue, filter);
     if (is_dry)
         co_return http::response::json(200, {{"discarded", 0}, {"has_more", found.more}});
     if (forgets) {
-        co_await discard_dead_letters(app, call.by, queue, which, found);
+        co_await discard_dead_letters(app, call.by, queue, filter, found);
         co_return http::response::json(200, {{"discarded", found.messages.size()}, {"has_more", found.more}});
     }
     auto out = co_await write_idempotently(app, call, [&](db::transaction& tx) {
-        const auto id = base::to_string(record_redrive(tx, call.by, queue, which, found));
+        const auto id = base::to_string(record_redrive(tx, call.by, queue, filter, found));
         return json_response(
             202, {{"redrive_id", id}, {"poll_path", "/v1/redrives/" + id}, {"has_more", found.more}});
     });
@@ -165,13 +165,13 @@ async::task<http::response> redrive_result_route(gateway& app, api_call& call)
     query_reader query(call.request);
     const auto limit = static_cast<std::size_t>(query.limit(max_dead_letters, max_dead_letters));
     query.reject_unread_fields();
-    const auto asked = co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
-    if (!asked)
+    const auto redrive = co_await app.db.transact([&](db::transaction& tx) { return find_redrive(tx, id); });
+    if (!redrive)
         throw request_error(
             error_kind::not_found, slug::not_found, "No redrive found with this ID.", "redrive_id");
-    const auto result = co_await load_redrive_result(app, *asked);
-    nlohmann::json out{{"queue", asked->queue}, {"requested_at", base::to_iso8601(asked->at)},
-        {"done", result.done.size()}, {"previously_processed", asked->previously_processed.size()},
+    const auto result = co_await load_redrive_result(app, *redrive);
+    nlohmann::json out{{"queue", redrive->queue}, {"requested_at", base::to_iso8601(redrive->at)},
+        {"done", result.done.size()}, {"previously_processed", redrive->previously_processed.size()},
         {"failed_again", result.failed_again.size()}, {"in_queue", result.pending.size()}};
     auto& list = out["messages"] = nlohmann::json::array();
     const auto add = [&](const std::string& message_id, const char* outcome, const std::string& reason) {
@@ -180,12 +180,12 @@ async::task<http::response> redrive_result_route(gateway& app, api_call& call)
     };
     for (const auto& m : result.failed_again)
         add(m.message_id, "failed_again", m.reason);
-    for (const auto& one : result.pending)
-        add(one, "in_queue", "");
-    for (const auto& one : result.done)
-        add(one, "done", "");
-    for (const auto& one : asked->previously_processed)
-        add(one, "previously_processed", "");
+    for (const auto& message_id : result.pending)
+        add(message_id, "in_queue", "");
+    for (const auto& message_id : result.done)
+        add(message_id, "done", "");
+    for (const auto& message_id : redrive->previously_processed)
+        add(message_id, "previously_processed", "");
     co_return http::response::json(200, out);
 }
 

@@ -57,7 +57,7 @@ failed_message parse_dead_letter(const amqp::dead_letter& letter)
 
 bool dead_letter_filter::matches(const failed_message& message) const
 {
-    const auto is_about = [&] {
+    const auto matches_people = [&] {
         return (message.user_id && people->contains(base::to_string(*message.user_id))) ||
                (message.stepik_user_id && people->contains(std::to_string(*message.stepik_user_id)));
     };
@@ -65,7 +65,7 @@ bool dead_letter_filter::matches(const failed_message& message) const
            base::to_lower(message.reason).find(base::to_lower(cause)) != std::string::npos &&
            (!from || (message.failed_at && *message.failed_at >= *from)) &&
            (!to || !message.failed_at || *message.failed_at < *to) &&
-           (!course_id || message.course_id == course_id) && (!people || is_about()) &&
+           (!course_id || message.course_id == course_id) && (!people || matches_people()) &&
            (!courses || (message.course_id && courses->contains(*message.course_id)));
 }
 
@@ -87,21 +87,21 @@ async::task<std::vector<std::pair<std::string, std::size_t>>> dead_letters::list
     co_return co_await threads_.run(load);
 }
 
-async::task<dead_letter_matches> dead_letters::search(std::string queue, dead_letter_filter which)
+async::task<dead_letter_matches> dead_letters::search(std::string queue, dead_letter_filter filter)
 {
-    const auto load = [broker = broker_, queue, which = std::move(which)] {
+    const auto load = [broker = broker_, queue, filter = std::move(filter)] {
         dead_letter_matches out;
-        std::size_t seen = 0;
+        std::size_t scanned = 0;
         amqp::dead_letters(broker).for_each_message(queue, max_scanned, [&](const amqp::dead_letter& letter) {
-            ++seen;
+            ++scanned;
             auto message = parse_dead_letter(letter);
-            if (!which.matches(message))
+            if (!filter.matches(message))
                 return;
             if (out.messages.size() < max_bodies)
                 message.body = truncate_body(without_notification_content(letter.body));
             out.messages.push_back(std::move(message));
         });
-        out.more = seen == max_scanned;
+        out.more = scanned == max_scanned;
         return out;
     };
     co_return co_await threads_.run(load);

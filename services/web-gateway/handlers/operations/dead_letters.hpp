@@ -49,7 +49,7 @@ public:
     async::task<std::vector<std::pair<std::string, std::size_t>>> list(); // queues with something in them
 
     // Searches the first 20,000 messages of a queue, and leaves them in it.
-    async::task<dead_letter_matches> search(std::string queue, dead_letter_filter which);
+    async::task<dead_letter_matches> search(std::string queue, dead_letter_filter filter);
 
     // Asks the daemon that reads the queue to do it: this daemon's login may not write there.
     async::task<void> redrive(std::string queue, std::vector<std::string> ids);

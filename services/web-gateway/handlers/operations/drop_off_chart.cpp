@@ -9,9 +9,9 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
-constexpr std::size_t drops_named = 3;
+constexpr std::size_t max_named_drops = 3;
 
 class drop_off_chart
 {
@@ -33,17 +33,17 @@ public:
     {
         if (everybody_.empty() || everybody_.front().reached == 0)
             return nullptr;
-        site::chart chart{"drop-off", tr_.text(say("Where students drop off")), tr_.text(say("Lesson")),
+        site::chart chart{"drop-off", tr_.text(msg("Where students drop off")), tr_.text(msg("Lesson")),
             site::percent_scale()};
         for (std::size_t i = 0; i < lessons_.size(); ++i)
             chart.points.push_back({numbers_[i], title_of(i)});
-        chart.series = {series(say("All students"), site::chart_style::bars, &last_passed::people),
-            series(say("Enrolled in this period"), site::chart_style::line, &last_passed::joined_now),
-            series(say("Enrolled in the previous period"), site::chart_style::comparison,
+        chart.series = {series(msg("All students"), site::chart_style::bars, &last_passed::people),
+            series(msg("Enrolled in this period"), site::chart_style::line, &last_passed::joined_now),
+            series(msg("Enrolled in the previous period"), site::chart_style::comparison,
                 &last_passed::joined_before)};
-        chart.marks_name = tr_.text(say("Largest drops"));
+        chart.marks_name = tr_.text(msg("Largest drops"));
         nlohmann::json out{{"drops", nlohmann::json::array()}};
-        for (const auto i : largest_drops(everybody_, drops_named)) {
+        for (const auto i : largest_drops(everybody_, max_named_drops)) {
             chart.marks.push_back({i, site::percent_of(everybody_[i].reached, everybody_.front().reached)});
             out["drops"].push_back(drop_json(i));
         }

@@ -22,30 +22,30 @@ constexpr auto grant_cause_names = std::to_array<std::string_view>({"on_pass", "
 static_assert(grant_cause_names.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
 
 // Rejects an unknown course or lesson: an empty list would wrongly say that nobody has a grant there.
-void require_course_and_lesson(db::transaction& tx, const staff_rights& may, const grant_filter& filter)
+void require_course_and_lesson(db::transaction& tx, const staff_rights& rights, const grant_filter& filter)
 {
     if (filter.course_id) {
-        require_can_view(may, *filter.course_id);
+        require_can_view(rights, *filter.course_id);
         require_course(tx, *filter.course_id, "course");
     }
     if (!filter.lesson_id)
         return;
-    auto with_it = courses_with_lesson(tx, *filter.lesson_id);
-    std::erase_if(with_it, [&](std::int64_t id) { return !may.can_view(id); });
-    const bool known = filter.course_id
-                           ? std::binary_search(with_it.begin(), with_it.end(), *filter.course_id)
-                           : !with_it.empty();
+    auto matching_courses = courses_with_lesson(tx, *filter.lesson_id);
+    std::erase_if(matching_courses, [&](std::int64_t id) { return !rights.can_view(id); });
+    const bool known = filter.course_id ? std::binary_search(matching_courses.begin(), matching_courses.end(),
+                                              *filter.course_id)
+                                        : !matching_courses.empty();
     if (!known)
         throw request_error(error_kind::not_found, slug::lesson_not_found,
             "No lesson " + std::to_string(*filter.lesson_id) + " was found.", "lesson");
 }
 
-nlohmann::json grant_json(const listed_grant& listed)
+nlohmann::json grant_json(const listed_grant& grant)
 {
-    auto out = json_of(listed.grant);
-    out.update(json_of(listed));
-    out["email"] = listed.email;
-    out["boom_media"] = listed.boom_media;
+    auto out = json_of(grant.grant);
+    out.update(json_of(grant));
+    out["email"] = grant.email;
+    out["boom_media"] = grant.boom_media;
     return out;
 }
 
@@ -56,7 +56,7 @@ async::task<http::response> list_grants_route(gateway& app, api_call& call)
     query_reader query(call.request);
     grant_filter filter;
     filter.course_id = query.id("course");
-    const auto who = query.text("user");
+    const auto id_or_email = query.text("user");
     filter.lesson_id = query.id("lesson");
     filter.state = query.choice<grant_state>("state");
     if (const auto cause = query.text("cause"))
@@ -74,8 +74,8 @@ async::task<http::response> list_grants_route(gateway& app, api_call& call)
     const auto grants = co_await app.db.transact([&](db::transaction& tx) {
         require_course_and_lesson(tx, call.staff.rights, filter);
         auto wanted = filter;
-        if (who)
-            wanted.user_id = require_student(tx, scope_of(call.staff), *who, "user").id;
+        if (id_or_email)
+            wanted.user_id = require_student(tx, scope_of(call.staff), *id_or_email, "user").id;
         return list_grants(tx, wanted);
     });
     const auto cursor = [](const listed_grant& l) { return cursor_after(l.grant.id); };

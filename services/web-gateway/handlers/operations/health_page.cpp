@@ -45,9 +45,9 @@ std::string next_retry_text(
     const page_translator& tr, bool needs_manual_action, const std::optional<base::time_point>& at)
 {
     if (needs_manual_action || !at)
-        return tr.text(say("action required"));
-    return *at <= tr.now() ? tr.text(say("retrying now"))
-                           : tr.text(say("next retry {when}"), {{"when", tr.format_time(*at)}});
+        return tr.text(msg("action required"));
+    return *at <= tr.now() ? tr.text(msg("retrying now"))
+                           : tr.text(msg("next retry {when}"), {{"when", tr.format_time(*at)}});
 }
 
 std::string failure_reason_text(const page_translator& tr, const std::string& reason)
@@ -59,39 +59,39 @@ std::string failure_reason_text(const page_translator& tr, const std::string& re
 std::string audit_result_text(const page_translator& tr, const boomstream_audit& audit)
 {
     if (audit.state == audit_state::failed)
-        return tr.text(say("Failed: {why}"), {{"why", failure_reason_text(tr, audit.detail.value_or(""))}});
+        return tr.text(msg("Failed: {why}"), {{"why", failure_reason_text(tr, audit.detail.value_or(""))}});
     if (!audit.finished_at)
-        return tr.text(audit.started_at ? say("In progress.") : say("Queued."));
+        return tr.text(audit.started_at ? msg("In progress.") : msg("Queued."));
     std::string out;
     for (const auto& finding : nlohmann::json::parse(audit.findings))
         if (finding.value("kind", "") == "unreadable")
-            out += tr.text(say("Subscription {code} could not be compared. {why}"),
+            out += tr.text(msg("Subscription {code} could not be compared. {why}"),
                        {{"code", finding.value("subscription", "")},
                            {"why", failure_reason_text(tr, finding.value("detail", ""))}}) +
                    " ";
     if (audit.missing + audit.extra + audit.wrong_expiry_count == 0)
-        return out.empty() ? tr.text(say("Boomstream is in sync.")) : out;
-    out += tr.text(say("Missing in Boomstream: {missing}; unexpected: {extra}; expiring too early: {early}."),
+        return out.empty() ? tr.text(msg("Boomstream is in sync.")) : out;
+    out += tr.text(msg("Missing in Boomstream: {missing}; unexpected: {extra}; expiring too early: {early}."),
         {{"missing", std::to_string(audit.missing)}, {"extra", std::to_string(audit.extra)},
             {"early", std::to_string(audit.wrong_expiry_count)}});
     if (!audit.dry_run)
-        out += " " + tr.text(say("Fixed: {n}."), {{"n", std::to_string(audit.repaired)}});
+        out += " " + tr.text(msg("Fixed: {n}."), {{"n", std::to_string(audit.repaired)}});
     return out;
 }
 
-std::string_view confirmation_message(const std::string& done)
+std::string_view confirmation_message(const std::string& outcome)
 {
-    if (done == "retried")
-        return say("Retrying. The result will appear here in a few seconds.");
-    if (done == "audit")
-        return say("Comparison started. It can take a few minutes.");
-    if (done == "devices")
-        return say("Increasing the device limit. This takes a few seconds.");
-    if (done == "buyers")
-        return say("Request received. The result will appear here in a few seconds.");
-    if (done == "writes")
-        return say("The change is now in effect.");
-    return say("Messages discarded.");
+    if (outcome == "retried")
+        return msg("Retrying. The result will appear here in a few seconds.");
+    if (outcome == "audit")
+        return msg("Comparison started. It can take a few minutes.");
+    if (outcome == "devices")
+        return msg("Increasing the device limit. This takes a few seconds.");
+    if (outcome == "buyers")
+        return msg("Request received. The result will appear here in a few seconds.");
+    if (outcome == "writes")
+        return msg("The change is now in effect.");
+    return msg("Messages discarded.");
 }
 
 bool parse_needs_action(const std::string& word)
@@ -112,8 +112,8 @@ std::vector<retried_grant> retry_failed_grants(
     db::transaction& tx, const actor& by, const failure_cause& cause)
 {
     std::set<std::pair<base::uuid, std::int64_t>> lessons;
-    for (const auto& one : list_failed_grants(tx, cause, max_retried))
-        lessons.emplace(one.user_id, one.lesson_id);
+    for (const auto& grant : list_failed_grants(tx, cause, max_retried))
+        lessons.emplace(grant.user_id, grant.lesson_id);
     std::vector<retried_grant> out;
     for (const auto& [user_id, lesson_id] : lessons)
         out.push_back({user_id, lesson_id, request_grant(tx, by, user_id, cause.course_id, lesson_id)});
@@ -130,18 +130,18 @@ std::string failures_page_path(const failure_cause& cause)
 
 nlohmann::json failure_group_json(const page_translator& tr, const failure_group& group)
 {
-    nlohmann::json one;
-    one["path"] = failures_page_path(group.cause);
-    one["course_title"] =
+    nlohmann::json item;
+    item["path"] = failures_page_path(group.cause);
+    item["course_title"] =
         group.course_title.empty() ? std::to_string(group.cause.course_id) : group.course_title;
-    one["reason"] = failure_reason_text(tr, group.cause.reason);
-    one["grants"] = tr.plural(say("{n} video"), say("{n} videos"), group.grants);
-    one["people"] = tr.plural(say("{n} person waiting"), say("{n} people waiting"), group.people);
-    one["since"] = tr.format_time(group.since);
-    one["next"] = !group.cause.needs_action && faults::needs_author(group.cause.reason)
-                      ? tr.text(say("retries will fail until you fix this"))
-                      : next_retry_text(tr, group.cause.needs_action, group.next_attempt_at);
-    return one;
+    item["reason"] = failure_reason_text(tr, group.cause.reason);
+    item["grants"] = tr.plural(msg("{n} video"), msg("{n} videos"), group.grants);
+    item["people"] = tr.plural(msg("{n} person waiting"), msg("{n} people waiting"), group.people);
+    item["since"] = tr.format_time(group.since);
+    item["next"] = !group.cause.needs_action && faults::needs_author(group.cause.reason)
+                       ? tr.text(msg("retries will fail until you fix this"))
+                       : next_retry_text(tr, group.cause.needs_action, group.next_attempt_at);
+    return item;
 }
 
 // What the Health page shows, as one snapshot saw it.
@@ -158,54 +158,54 @@ struct health_view
 };
 
 nlohmann::json course_health_json(
-    const page_translator& tr, const health_view& view, const course& course, const staff_rights& may)
+    const page_translator& tr, const health_view& view, const course& course, const staff_rights& rights)
 {
-    nlohmann::json one;
-    one["course_id"] = course.id;
-    one["course_title"] = course.name();
+    nlohmann::json item;
+    item["course_id"] = course.id;
+    item["course_title"] = course.name();
     const auto readiness = std::ranges::find(view.readiness, course.id, &faults::course_readiness::course_id);
     if (readiness != view.readiness.end())
-        one["readiness"] = {{"sentence", translate(tr, readiness->sentences())}, {"ready", readiness->ready},
+        item["readiness"] = {{"sentence", translate(tr, readiness->sentences())}, {"ready", readiness->ready},
             {"earned", std::max<std::int64_t>(readiness->earned, 1)}};
-    one["audits"] = nlohmann::json::array();
+    item["audits"] = nlohmann::json::array();
     const auto audits = view.audits.find(course.id);
     if (audits != view.audits.end())
         for (const auto& audit : audits->second) {
-            one["audits"].push_back(
-                {{"kind", tr.text(audit.dry_run ? say("compared") : say("compared and fixed"))},
+            item["audits"].push_back(
+                {{"kind", tr.text(audit.dry_run ? msg("compared") : msg("compared and fixed"))},
                     {"when", audit.started_at ? tr.format_time(*audit.started_at) : std::string()},
                     {"outcome", audit_result_text(tr, audit)}});
         }
-    one["may_repair"] = may.repairs;
-    one["is_operator"] = may.sees_all;
-    return one;
+    item["may_repair"] = rights.repairs_all;
+    item["is_operator"] = rights.sees_all;
+    return item;
 }
 
 // Adds an alert about dead letters. Returns whether the operator has to look at them or at the broker.
 async::task<bool> add_dead_letters(gateway& app, const page_translator& tr, std::vector<site::alert>& alerts)
 {
     std::vector<std::pair<std::string, std::size_t>> queues;
-    bool is_away = false;
+    bool is_broker_down = false;
     try {
         queues = co_await app.dead_letters.list();
     }
     catch (const base::dependency_down&) {
-        is_away = true;
+        is_broker_down = true;
     }
     catch (const async::busy&) {
-        is_away = true;
+        is_broker_down = true;
     }
     site::alert alert{"dead-letters", false,
-        tr.text(is_away ? say("The message broker is unavailable. Reload the page in a moment.")
-                        : say("Failed messages"))};
-    if (!is_away)
-        alert.button = {tr.text(say("View messages")), "/admin/problems/dead-letters"};
+        tr.text(is_broker_down ? msg("The message broker is unavailable. Reload the page in a moment.")
+                               : msg("Failed messages"))};
+    if (!is_broker_down)
+        alert.button = {tr.text(msg("View messages")), "/admin/problems/dead-letters"};
     for (const auto& [queue, count] : queues)
         alert.links.push_back(
             {queue + ": " +
-                    tr.plural(say("{n} message"), say("{n} messages"), static_cast<std::int64_t>(count)),
+                    tr.plural(msg("{n} message"), msg("{n} messages"), static_cast<std::int64_t>(count)),
                 "/admin/problems/dead-letters?queue=" + queue});
-    if (!is_away && queues.empty())
+    if (!is_broker_down && queues.empty())
         co_return false;
     alerts.push_back(std::move(alert));
     co_return true;
@@ -222,11 +222,11 @@ bool has_health_module()
 
 // Only those who see the whole installation read the daemons' names.
 void add_daemon_alert(std::vector<site::alert>& alerts, site::alert alert,
-    const std::vector<std::string>& daemons, const staff_rights& may)
+    const std::vector<std::string>& daemons, const staff_rights& rights)
 {
     if (daemons.empty())
         return;
-    if (may.sees_all)
+    if (rights.sees_all)
         alert.facts = daemons;
     alerts.push_back(std::move(alert));
 }
@@ -247,21 +247,21 @@ bool add_health_sections(const std::vector<health_section>& all, health_view& vi
     return has_broken;
 }
 
-std::vector<site::alert> health_alerts(
-    const page_translator& tr, const health_view& view, const visitor& who, const site::contact_links& links)
+std::vector<site::alert> health_alerts(const page_translator& tr, const health_view& view,
+    const visitor& viewer, const site::contact_links& links)
 {
     std::vector<site::alert> out;
     add_daemon_alert(out,
         {"offline", true,
-            tr.text(say(
+            tr.text(msg(
                 "A service is not running, or cannot reach the database. Ask the server administrator to check it."))},
-        view.offline_daemons, rights_of(who));
+        view.offline_daemons, rights_of(viewer));
     add_daemon_alert(out,
-        {"silent", false, tr.text(say("A service is not responding, so its checks are missing here."))},
-        view.silent_daemons, rights_of(who));
+        {"silent", false, tr.text(msg("A service is not responding, so its checks are missing here."))},
+        view.silent_daemons, rights_of(viewer));
     for (const auto& problem : view.problems)
         if (problem.kind->name != "writes_paused" && // this page has more to say about it
-            out.emplace_back(problem_alert(tr, problem, who, links)).button.path == health_path)
+            out.emplace_back(problem_alert(tr, problem, viewer, links)).button.path == health_path)
             out.back().button = {};
     return out;
 }
@@ -275,40 +275,40 @@ nlohmann::json summary_json(
         return nlohmann::json{{"heading", tr.text(heading)}, {"tone", tone}, {"icon", icon}};
     };
     if (has_problems)
-        return summary(say("Some systems are having problems"), "moving", "warning");
+        return summary(msg("Some systems are having problems"), "moving", "warning");
     if (std::ranges::any_of(courses, &course_readiness::queued))
-        return summary(say("Videos are being unlocked"), "", "clock");
+        return summary(msg("Videos are being unlocked"), "", "clock");
     if (!std::ranges::all_of(courses, &course_readiness::is_ready))
-        return summary(say("Some checks have not finished yet"), "", "clock");
+        return summary(msg("Some checks have not finished yet"), "", "clock");
     if (std::ranges::any_of(courses, &course_readiness::needs_preview))
-        return summary(say("Playback is not confirmed"), "", "check");
-    return summary(say("All systems operational"), "open", "check");
+        return summary(msg("Playback is not confirmed"), "", "check");
+    return summary(msg("All systems operational"), "open", "check");
 }
 
 site::alert missing_mail_alert(const page_translator& tr)
 {
-    site::alert out{"mail", false, tr.text(say("No mail server is set up"))};
-    out.details = {tr.text(say(
+    site::alert out{"mail", false, tr.text(msg("No mail server is set up"))};
+    out.details = {tr.text(msg(
         "Tickets, order confirmations and messages reach only people who use the Telegram bot. The server administrator can set a mail server with SMTP_URL."))};
     return out;
 }
 
 } // namespace
 
-async::task<http::response> health_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> health_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto may = rights_of(who);
+    const auto rights = rights_of(viewer);
     health_view found;
     site::contact_links links;
     nlohmann::json data;
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     co_await app.db.snapshot([&](db::transaction& tx) {
-        found = {list_visible_courses(tx, may), list_staff_problems(tx, may, max_shown),
-            failures_by_cause(tx, may.viewable_courses(), 0, max_shown),
-            recent_boomstream_audits(tx, may.viewable_courses()),
-            faults::load_readiness(tx, may.viewable_courses())};
-        links = {tx, who, found.problems, &staff_problem::user_id};
-        data["writes"] = write_pause_json(tx, tr, may);
+        found = {list_visible_courses(tx, rights), list_staff_problems(tx, rights, max_shown),
+            failures_by_cause(tx, rights.viewable_courses(), 0, max_shown),
+            recent_boomstream_audits(tx, rights.viewable_courses()),
+            faults::load_readiness(tx, rights.viewable_courses())};
+        links = {tx, viewer, found.problems, &staff_problem::user_id};
+        data["writes"] = write_pause_json(tx, tr, rights);
         found.lacks_mail = is_mail_server_missing(tx);
         if (!has_health_module())
             found.offline_daemons = list_offline_daemons(tx);
@@ -320,18 +320,18 @@ async::task<http::response> health_page(gateway& app, http::request& request, co
     data["some_retried"] = !data["failures"].empty();
     data["courses"] = nlohmann::json::array();
     for (const auto& c : found.courses)
-        data["courses"].push_back(course_health_json(tr, found, c, may));
+        data["courses"].push_back(course_health_json(tr, found, c, rights));
     if (const auto done = request.query.get("done"))
         data["done"] = tr.text(confirmation_message(*done));
 
-    const auto sections = co_await fetch_health_sections(app, request, who);
+    const auto sections = co_await fetch_health_sections(app, request, viewer);
     const bool has_outage = add_health_sections(sections, found, data);
-    auto alerts = health_alerts(tr, found, who, links);
+    auto alerts = health_alerts(tr, found, viewer, links);
     bool needs_attention =
         has_outage || !alerts.empty() || std::ranges::any_of(found.failures, [](const failure_group& group) {
             return !group.cause.needs_action && !faults::is_temporary(group.cause.reason);
         });
-    if (may.repairs)
+    if (rights.repairs_all)
         needs_attention |= co_await add_dead_letters(app, tr, alerts);
     if (found.lacks_mail)
         alerts.push_back(missing_mail_alert(tr));
@@ -339,23 +339,23 @@ async::task<http::response> health_page(gateway& app, http::request& request, co
     if (is_paused)
         alerts.insert(alerts.begin(),
             {"paused", true,
-                tr.text(say("Boomstream updates are paused, so new videos wait to be unlocked.")),
+                tr.text(msg("Boomstream updates are paused, so new videos wait to be unlocked.")),
                 {data["writes"]["paused"].value("waits", "")}, {}, {},
                 {data["writes"]["paused"].value("sentence", ""),
-                    tr.text(say("Nothing is lost. Pending updates will be applied in order."))}});
+                    tr.text(msg("Nothing is lost. Pending updates will be applied in order."))}});
     data["alerts"] = site::alerts_json(std::move(alerts));
     data["nothing_needed"] = !needs_attention && !is_paused;
     const auto unconfirmed = std::ranges::find_if(found.readiness, &faults::course_readiness::needs_preview);
     if (unconfirmed != found.readiness.end())
         data["unconfirmed"] = {{"course_id", unconfirmed->course_id},
             {"course_title", unconfirmed->course_title},
-            {"may_preview", rights_of(who, right::course).can_edit(unconfirmed->course_id)}};
+            {"may_preview", rights_of(viewer, right::course).can_edit(unconfirmed->course_id)}};
     data["summary"] =
         summary_json(tr, found.readiness, needs_attention || is_paused || !data["failures"].empty());
-    co_return render_admin_page(app, who, health_path, "health", std::move(data));
+    co_return render_admin_page(app, viewer, health_path, "health", std::move(data));
 }
 
-async::task<http::response> failures_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> failures_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     failure_cause cause;
@@ -363,14 +363,14 @@ async::task<http::response> failures_page(gateway& app, http::request& request, 
     cause.needs_action = parse_needs_action(query.required_text("for"));
     cause.reason = query.text("reason").value_or("");
     query.reject_unread_fields();
-    require_can_view(who, cause.course_id);
+    require_can_view(viewer, cause.course_id);
     site::contact_links links;
     auto found = co_await app.db.transact([&](db::transaction& tx) {
         auto out = list_failed_grants(tx, cause, max_shown + 1);
-        links = {tx, who, out, &failed_grant::user_id};
+        links = {tx, viewer, out, &failed_grant::user_id};
         return out;
     });
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["more"] = found.size() > static_cast<std::size_t>(max_shown);
     found.resize(std::min(found.size(), static_cast<std::size_t>(max_shown)));
@@ -384,41 +384,42 @@ async::task<http::response> failures_page(gateway& app, http::request& request, 
         links.add_with_email(data["rows"].back(), failed.user_id, failed.email);
     }
     data["none"] = found.empty();
-    data["may_retry"] = !found.empty() && rights_of(who).can_repair(cause.course_id);
+    data["may_retry"] = !found.empty() && rights_of(viewer).can_repair(cause.course_id);
     data["course_id"] = cause.course_id;
     data["for"] = cause.needs_action ? "person" : "itself";
     data["raw_reason"] = cause.reason;
-    co_return render_admin_page(app, who, health_path, "failures", std::move(data));
+    co_return render_admin_page(app, viewer, health_path, "failures", std::move(data));
 }
 
 // All requests, their audit rows and events are one transaction: a crash before COMMIT requests nothing, and
 // after COMMIT boomstream-grant gets the requests. If the button is pressed twice, the second request for an
 // open grant changes nothing.
-async::task<http::response> retry_failed_grants_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> retry_failed_grants_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
     failure_cause cause;
     cause.course_id = submitted.id("course");
     cause.needs_action = parse_needs_action(submitted.text("for"));
     cause.reason = submitted.text("cause");
-    const auto by = actor_with_reason(who, request, submitted);
+    const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
-    require_can_repair(who, cause.course_id);
+    require_can_repair(viewer, cause.course_id);
     co_await app.db.transact([&](db::transaction& tx) { return retry_failed_grants(tx, by, cause); });
     co_return http::response::redirect(std::string(health_path) + "?done=retried");
 }
 
 // As above.
-async::task<http::response> reconcile_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> reconcile_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto submitted = submitted_form(request);
     const auto course_id = submitted.id("course");
     const bool repairs = submitted.text("what") == "repair";
-    auto by = who.as_actor(request);
+    auto by = viewer.as_actor(request);
     if (repairs || submitted.text_if_sent("reason")) // a comparison changes nothing, so it needs no reason
-        by = actor_with_reason(who, request, submitted);
+        by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
-    require_can_repair(who, course_id);
+    require_can_repair(viewer, course_id);
     constexpr int budget = 1000; // repairs; a larger difference should be reviewed before a second request
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, course_id, "course");
@@ -480,7 +481,7 @@ async::task<http::response> retry_failed_grants_route(gateway& app, api_call& ca
     cause.course_id = validate_id(body.integer("course"), "course");
     cause.reason = body.text("provider_reason");
     cause.needs_action = body.flag("needs_manual_action");
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_can_repair(call.staff.rights, cause.course_id);

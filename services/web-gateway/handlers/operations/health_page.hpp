@@ -13,14 +13,14 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/problems
-async::task<http::response> health_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> health_page(gateway& app, http::request& request, const visitor& viewer);
 // GET /admin/problems/failures?course=&for=person|itself&reason=
-async::task<http::response> failures_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> failures_page(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/problems/failures: the grants are asked for again, each once
 async::task<http::response> retry_failed_grants_form(
-    gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/problems/audits
-async::task<http::response> reconcile_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> reconcile_form(gateway& app, http::request& request, const visitor& viewer);
 
 // ---- For API clients ----
 

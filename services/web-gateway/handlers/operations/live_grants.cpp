@@ -58,17 +58,17 @@ constexpr badge badge_of(grant_state state)
 {
     switch (state) {
     case grant_state::pending:
-        return {say("pending"), "moving"};
+        return {msg("pending"), "moving"};
     case grant_state::requested:
-        return {say("requested"), "moving"};
+        return {msg("requested"), "moving"};
     case grant_state::confirmed:
-        return {say("unlocked"), "open"};
+        return {msg("unlocked"), "open"};
     case grant_state::failed:
-        return {say("failed"), "bad"};
+        return {msg("failed"), "bad"};
     case grant_state::revoked:
         break;
     }
-    return {say("locked"), "locked"};
+    return {msg("locked"), "locked"};
 }
 
 constexpr auto grant_state_labels = [] {
@@ -79,15 +79,15 @@ constexpr auto grant_state_labels = [] {
 }();
 
 constexpr auto grant_cause_labels = std::to_array<labeled_value>({
-    {"on_pass", say("lesson passed")},
-    {"always", say("available to everyone")},
-    {"on_enrollment", say("enrolled")},
-    {"with_previous", say("with the previous lesson")},
-    {"on_review", say("sent for review")},
-    {"after_days", say("on a drip schedule")},
-    {"manual", say("manually")},
-    {"entitled", say("bought or given")},
-    {"backfill", say("for earlier progress")},
+    {"on_pass", msg("lesson passed")},
+    {"always", msg("available to everyone")},
+    {"on_enrollment", msg("enrolled")},
+    {"with_previous", msg("with the previous lesson")},
+    {"on_review", msg("sent for review")},
+    {"after_days", msg("on a drip schedule")},
+    {"manual", msg("manually")},
+    {"entitled", msg("bought or given")},
+    {"backfill", msg("for earlier progress")},
 });
 // The causes that are no rule are a review, an entitlement and earlier progress.
 static_assert(grant_cause_labels.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
@@ -131,11 +131,11 @@ struct grant_list_params
     }
 };
 
-grant_list_params parse_grant_list_params(const http::request& request, const visitor& who)
+grant_list_params parse_grant_list_params(const http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     grant_list_params out;
-    out.filter.visible_courses = rights_of(who).viewable_courses();
+    out.filter.visible_courses = rights_of(viewer).viewable_courses();
     out.filter.course_id = query.id("course");
     out.filter.lesson_id = query.id("lesson");
     out.filter.student = query.text("student");
@@ -145,7 +145,7 @@ grant_list_params parse_grant_list_params(const http::request& request, const vi
         throw invalid("cause", "Invalid grant cause.");
     out.day = query.text("day");
     if (out.day) {
-        const auto day = parse_day_range(*out.day, reader_of(who));
+        const auto day = parse_day_range(*out.day, reader_of(viewer));
         if (!day)
             throw invalid("day", "Invalid date. Use the format 2026-11-26.");
         out.filter.from = day->from;
@@ -155,15 +155,15 @@ grant_list_params parse_grant_list_params(const http::request& request, const vi
     out.from = query.text("from");
     query.reject_unread_fields();
     if (out.filter.course_id)
-        require_can_view(who, *out.filter.course_id);
+        require_can_view(viewer, *out.filter.course_id);
     return out;
 }
 
 class grant_table_builder : public page_translator
 {
 public:
-    grant_table_builder(const pages& renderer, const visitor& who)
-        : page_translator(renderer, who), pages_(renderer), shows_stages_(rights_of(who).sees_all)
+    grant_table_builder(const pages& renderer, const visitor& viewer)
+        : page_translator(renderer, viewer), pages_(renderer), shows_stages_(rights_of(viewer).sees_all)
     {}
 
     nlohmann::json rows_json(
@@ -206,7 +206,7 @@ private:
                 ? courses::describe_stored_reason(*this, grant.revoke_reason.value_or(""))
                 : std::string();
         if (grant.state == grant_state::confirmed && grant.is_video_broken)
-            out.update({{"state", "bad"}, {"state_label", text(say("Cannot watch"))}});
+            out.update({{"state", "bad"}, {"state_label", text(msg("Cannot watch"))}});
         const auto* cause = find_label(grant_cause_labels, grant.cause);
         out["cause"] = cause != nullptr ? text(cause->text) : grant.cause;
         out["in_detail"] = shows_stages_;
@@ -231,11 +231,11 @@ private:
 
 template <std::size_t N>
 nlohmann::json filter_options(
-    const grant_table_builder& builder, const std::array<labeled_value, N>& all, std::string_view chosen)
+    const grant_table_builder& builder, const std::array<labeled_value, N>& all, std::string_view selected)
 {
     auto out = nlohmann::json::array();
     for (const auto& w : all) {
-        out.push_back({{"value", w.name}, {"text", builder.text(w.text)}, {"chosen", chosen == w.name}});
+        out.push_back({{"value", w.name}, {"text", builder.text(w.text)}, {"chosen", selected == w.name}});
     }
     return out;
 }
@@ -249,15 +249,15 @@ struct grants_view
     std::string cursor; // the event log's cursor at the same moment
 };
 
-grants_view load_grants_view(db::transaction& tx, const visitor& who, const grant_list_params& params,
+grants_view load_grants_view(db::transaction& tx, const visitor& viewer, const grant_list_params& params,
     const std::vector<base::time_point>& hours)
 {
     grants_view out;
     out.cursor = to_string(feed_end_cursor(tx));
-    out.courses = list_visible_courses(tx, rights_of(who));
+    out.courses = list_visible_courses(tx, rights_of(viewer));
     out.grants = find_grants(tx, params.filter, params.before, grants_per_page + 1);
-    out.links = {tx, who, out.grants, &live_grant::user_id};
-    if (rights_of(who).sees_all)
+    out.links = {tx, viewer, out.grants, &live_grant::user_id};
+    if (rights_of(viewer).sees_all)
         out.times = load_unlock_latency(tx, params.filter, hours);
     return out;
 }
@@ -266,30 +266,30 @@ grants_view load_grants_view(db::transaction& tx, const visitor& who, const gran
 affected_grants grants_affected_by(const std::vector<item_with_cursor>& items)
 {
     affected_grants out;
-    std::set<std::string> seen;
-    for (const auto& one : items) {
-        const auto data = nlohmann::json::parse(one.item->data, nullptr, false);
-        if (one.item->type == "lesson_passed") {
+    std::set<std::string> seen_ids;
+    for (const auto& record : items) {
+        const auto data = nlohmann::json::parse(record.item->data, nullptr, false);
+        if (record.item->type == "lesson_passed") {
             affected_grants::pass pass;
-            pass.course_id = one.item->course_id.value_or(0);
-            pass.stepik_user_id = one.item->stepik_user_id.value_or(0);
+            pass.course_id = record.item->course_id.value_or(0);
+            pass.stepik_user_id = record.item->stepik_user_id.value_or(0);
             const auto lesson = data.find("lesson_id");
             pass.lesson_id =
                 lesson != data.end() && lesson->is_number_integer() ? lesson->get<std::int64_t>() : 0;
             out.passes.push_back(pass);
             continue;
         }
-        if (one.item->type == "notification_sent") {
+        if (record.item->type == "notification_sent") {
             const auto user = base::parse_uuid(data.value("user_id", ""));
             for (const auto& lesson : data.value("lesson_ids", nlohmann::json::array()))
                 if (user.has_value() && lesson.is_number_integer())
                     out.notifications.push_back(
-                        {*user, one.item->course_id.value_or(0), lesson.get<std::int64_t>()});
+                        {*user, record.item->course_id.value_or(0), lesson.get<std::int64_t>()});
             continue;
         }
         const auto id = data.value("grant_id", "");
         const auto parsed = base::parse_uuid(id);
-        if (parsed.has_value() && seen.insert(id).second)
+        if (parsed.has_value() && seen_ids.insert(id).second)
             out.ids.push_back(*parsed);
     }
     return out;
@@ -299,18 +299,18 @@ affected_grants grants_affected_by(const std::vector<item_with_cursor>& items)
 class grant_row_formatter final : public feed_formatter
 {
 public:
-    grant_row_formatter(gateway& app, std::string token_hash, grant_list_params params, const visitor& who)
-        : app_(app), token_hash_(std::move(token_hash)), params_(std::move(params)), who_(who),
-          builder_(app.pages, who)
+    grant_row_formatter(gateway& app, std::string token_hash, grant_list_params params, const visitor& viewer)
+        : app_(app), token_hash_(std::move(token_hash)), params_(std::move(params)), viewer_(viewer),
+          builder_(app.pages, viewer)
     {}
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>& items) override
     {
-        const auto which = grants_affected_by(items);
+        const auto affected = grants_affected_by(items);
         const auto now = base::now();
         const auto clock = std::chrono::steady_clock::now();
         const bool with_times =
-            rights_of(who_).sees_all && clock - latency_sent_at_ >= latency_update_interval;
+            rights_of(viewer_).sees_all && clock - latency_sent_at_ >= latency_update_interval;
         const auto hours = hours_of_today(now, builder_.seen_by);
         std::vector<live_grant> grants;
         site::contact_links links;
@@ -319,13 +319,13 @@ public:
             const auto session = find_session(tx, token_hash_);
             if (!session)
                 return false;
-            const auto may = session->permissions(right::students);
+            const auto rights = session->permissions(right::students);
             auto filter = params_.filter;
-            filter.visible_courses = may.viewable_courses();
-            if (!may.is_staff() || (filter.course_id && !may.can_view(*filter.course_id)))
+            filter.visible_courses = rights.viewable_courses();
+            if (!rights.is_staff() || (filter.course_id && !rights.can_view(*filter.course_id)))
                 return false;
-            grants = find_affected_grants(tx, filter, which);
-            links = {tx, who_, grants, &live_grant::user_id};
+            grants = find_affected_grants(tx, filter, affected);
+            links = {tx, viewer_, grants, &live_grant::user_id};
             times = with_times ? load_unlock_latency(tx, filter, hours) : std::vector<latency_percentiles>();
             return true;
         });
@@ -339,8 +339,8 @@ public:
                 app_.pages.render_partial("unlock_latency",
                     todays_unlock_latency_json(app_.pages, builder_, times), builder_.seen_by));
         }
-        if (!grants.empty() || !which.ids.empty())
-            out += format_event(id, "grants", changed_rows_payload(which, grants, links, now));
+        if (!grants.empty() || !affected.ids.empty())
+            out += format_event(id, "grants", changed_rows_payload(affected, grants, links, now));
         co_return out;
     }
 
@@ -355,7 +355,7 @@ private:
     }
 
     // The rows as HTML, and the ids of the grants that no longer match the filter.
-    std::string changed_rows_payload(const affected_grants& which, const std::vector<live_grant>& grants,
+    std::string changed_rows_payload(const affected_grants& affected, const std::vector<live_grant>& grants,
         const site::contact_links& links, base::time_point now) const
     {
         nlohmann::json data;
@@ -363,7 +363,7 @@ private:
         nlohmann::json out;
         out["html"] = app_.pages.render_partial("grant_rows", data, builder_.seen_by);
         out["gone"] = nlohmann::json::array();
-        for (const auto& id : which.ids)
+        for (const auto& id : affected.ids)
             if (std::none_of(
                     grants.begin(), grants.end(), [&](const live_grant& g) { return g.grant_id == id; }))
                 out["gone"].push_back(base::to_string(id));
@@ -373,32 +373,32 @@ private:
     gateway& app_;
     std::string token_hash_;
     grant_list_params params_;
-    visitor who_; // as when the stream began
+    visitor viewer_; // as when the stream began
     grant_table_builder builder_;
     std::chrono::steady_clock::time_point latency_sent_at_ = std::chrono::steady_clock::now();
 };
 
 } // namespace
 
-async::task<http::response> live_grants_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> live_grants_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto params = parse_grant_list_params(request, who);
+    const auto params = parse_grant_list_params(request, viewer);
     const auto now = base::now();
-    const grant_table_builder builder(app.pages, who);
+    const grant_table_builder builder(app.pages, viewer);
     const auto hours = hours_of_today(now, builder.seen_by);
-    const auto may = rights_of(who);
-    auto body = [&](db::transaction& tx) { return load_grants_view(tx, who, params, hours); };
-    const auto searcher = params.filter.student ? base::to_string(who.user_id) : std::string();
+    const auto rights = rights_of(viewer);
+    auto body = [&](db::transaction& tx) { return load_grants_view(tx, viewer, params, hours); };
+    const auto searcher = params.filter.student ? base::to_string(viewer.user_id) : std::string();
     const auto alone = co_await app.user_limits.acquire_heavy_slot(searcher);
     auto found = co_await app.db.snapshot(body);
-    const bool more = found.grants.size() > static_cast<std::size_t>(grants_per_page);
-    if (more)
+    const bool has_more = found.grants.size() > static_cast<std::size_t>(grants_per_page);
+    if (has_more)
         found.grants.pop_back();
 
     auto data = todays_unlock_latency_json(app.pages, builder, found.times);
     data["rows"] = builder.rows_json(found.grants, found.links, now);
     data["none"] = found.grants.empty();
-    data["in_detail"] = may.sees_all; // percentiles and stages are for those who run the site
+    data["in_detail"] = rights.sees_all; // percentiles and stages are for those who run the site
     data["courses"] = course_filter_options(found.courses, params.filter.course_id);
     data["states"] = filter_options(
         builder, grant_state_labels, params.filter.state ? base::name_of(*params.filter.state) : "");
@@ -408,26 +408,26 @@ async::task<http::response> live_grants_page(gateway& app, http::request& reques
     data["day_asked"] = params.day.value_or("");
     const auto query = params.query_string();
     data["filtered"] = !query.empty();
-    if (more)
+    if (has_more)
         data["older"] =
             std::string(grants_path) + "?cursor=" + cursor_after(found.grants.back().grant_id) + query;
     // Only the first page is live.
     if (!params.before) {
         data["stream"] = std::string(grants_path) + "/stream?from=" + found.cursor + query;
         const values open{{"n", "{n}"}}; // the script fills in the count
-        data["say_new"] = builder.text(say("Show new rows: {n}"), open);
-        data["say_heard"] = builder.text(say("New rows: {n}"), open);
-        data["say_live"] = builder.text(say("Live updates"));
+        data["say_new"] = builder.text(msg("Show new rows: {n}"), open);
+        data["say_heard"] = builder.text(msg("New rows: {n}"), open);
+        data["say_live"] = builder.text(msg("Live updates"));
         data["say_broken"] =
-            builder.text(say("Connection lost. Reconnecting automatically; no updates will be missed."));
-        data["say_over"] = builder.text(say("Live updates have stopped. Reload the page."));
+            builder.text(msg("Connection lost. Reconnecting automatically; no updates will be missed."));
+        data["say_over"] = builder.text(msg("Live updates have stopped. Reload the page."));
     }
-    co_return render_admin_page(app, who, grants_path, "grants", std::move(data));
+    co_return render_admin_page(app, viewer, grants_path, "grants", std::move(data));
 }
 
-async::task<http::response> live_grants_stream(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> live_grants_stream(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto params = parse_grant_list_params(request, who);
+    const auto params = parse_grant_list_params(request, viewer);
     auto from = last_event_cursor(request);
     if (!from && params.from) {
         const auto cursor = parse_feed_cursor(*params.from);
@@ -445,10 +445,10 @@ async::task<http::response> live_grants_stream(gateway& app, http::request& requ
 
     auto out = sse_response();
     const auto token = session_token_of(request);
-    out.stream = [&app, params, filter, from = *from, who, token_hash = base::sha256(token.value_or("")),
-                     log = request.log](http::stream_writer& to) -> async::task<void> {
-        grant_row_formatter formatter(app, token_hash, params, who);
-        co_await follow_feed(app, to, filter, from, formatter, batch_window, log);
+    out.stream = [&app, params, filter, from = *from, viewer, token_hash = base::sha256(token.value_or("")),
+                     log = request.log](http::stream_writer& output) -> async::task<void> {
+        grant_row_formatter formatter(app, token_hash, params, viewer);
+        co_await follow_feed(app, output, filter, from, formatter, batch_window, log);
     };
     co_return out;
 }

@@ -29,10 +29,10 @@ std::string audit_event_error(
         return "source: " + context.envelope.source + " is not a daemon";
     if (!daemon->may_audit(event.action))
         return "action: " + event.action + " is not among the `audits` of " + daemon->service;
-    const auto speaks = [&](const slices::slice& slice) {
+    const auto matches_daemon = [&](const slices::slice& slice) {
         return slice.service == event.via_daemon && slice.acts_for != slices::represented::nobody;
     };
-    if (event.via_daemon && std::none_of(slices::all().begin(), slices::all().end(), speaks))
+    if (event.via_daemon && std::none_of(slices::all().begin(), slices::all().end(), matches_daemon))
         return "via_daemon: " + *event.via_daemon + " is not a daemon that may act on behalf of users";
     return {};
 }

@@ -10,14 +10,14 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // The button of an alert about one lesson.
-constexpr std::pair<std::string_view, std::string_view> lesson_buttons[] = {{"video_missing", say("Replace")},
-    {"video_not_in_subscription", say("Add to subscription")}, {"lesson_without_video", say("Add video")}};
+constexpr std::pair<std::string_view, std::string_view> lesson_buttons[] = {{"video_missing", msg("Replace")},
+    {"video_not_in_subscription", msg("Add to subscription")}, {"lesson_without_video", msg("Add video")}};
 
 // A team member sees every problem of the course, but fixing some requires other permissions.
-bool may_fix(const visitor& who, const staff_problem& problem)
+bool may_fix(const visitor& viewer, const staff_problem& problem)
 {
     const auto page = problem.help_page_path();
     const bool edits_course = problem.is_about_lessons() || problem.kind->name == "free_lessons" ||
@@ -27,7 +27,7 @@ bool may_fix(const visitor& who, const staff_problem& problem)
                         : page.starts_with("/admin/channels")               ? right::sales
                         : edits_course                                      ? right::course
                                                                             : right::students;
-    return !problem.course_id || rights_of(who, needed).can_view(*problem.course_id);
+    return !problem.course_id || rights_of(viewer, needed).can_view(*problem.course_id);
 }
 
 std::string without_full_stop(std::string sentence)
@@ -44,11 +44,11 @@ void name_lesson(site::alert& alert, const texts::localizer& tr, const staff_pro
     alert.details.front() = alert.cause;
     if (problem.is_critical())
         alert.facts.front() = tr.plural(
-            say("{n} student cannot watch it"), say("{n} students cannot watch it"), problem.people);
+            msg("{n} student cannot watch it"), msg("{n} students cannot watch it"), problem.people);
     alert.cause = translate(tr, problem.headline());
     // The lesson's row says what a remedy does before it offers it.
     alert.button = {
-        tr.text(say("View lesson")), path_of_lesson_row(problem.course_id.value_or(0), *problem.lesson_id)};
+        tr.text(msg("View lesson")), path_of_lesson_row(problem.course_id.value_or(0), *problem.lesson_id)};
     for (const auto& [kind, label] : lesson_buttons)
         if (kind == problem.kind->name)
             alert.button.label = tr.text(label);
@@ -56,10 +56,10 @@ void name_lesson(site::alert& alert, const texts::localizer& tr, const staff_pro
 
 } // namespace
 
-site::alert problem_alert(const texts::localizer& tr, const staff_problem& problem, const visitor& who,
+site::alert problem_alert(const texts::localizer& tr, const staff_problem& problem, const visitor& viewer,
     const site::contact_links& contacts)
 {
-    const auto may = rights_of(who, right::students);
+    const auto rights = rights_of(viewer, right::students);
     const auto course = std::to_string(problem.course_id.value_or(0));
     const auto student = problem.user_id ? base::to_string(*problem.user_id) : "";
     const auto explanation = translate(tr, problem.explanation());
@@ -70,37 +70,37 @@ site::alert problem_alert(const texts::localizer& tr, const staff_problem& probl
         problem.user_id ? "" : without_full_stop(translate(tr, problem.impact())), problem.course_title};
     out.button = {tr.text(problem.kind->link), problem.help_page_path()};
     out.details = {explanation, tr.text(problem.kind->advice),
-        problem.since ? tr.text(say("Since {when}."), {{"when", tr.format_time(*problem.since)}}) : ""};
+        problem.since ? tr.text(msg("Since {when}."), {{"when", tr.format_time(*problem.since)}}) : ""};
     for (const auto& sentence : problem.explanation())
         if (const auto raw = sentence.values.find("response");
             raw != sentence.values.end() && !raw->second.empty())
-            out.details.push_back(tr.text(say("Original error message")) + ": " + raw->second);
+            out.details.push_back(tr.text(msg("Original error message")) + ": " + raw->second);
     name_lesson(out, tr, problem);
 
-    if (problem.kind->name == "devices" && may.can_repair(*problem.course_id)) {
-        out.button = {tr.text(say("Allow more devices")), "/admin/problems/devices"};
+    if (problem.kind->name == "devices" && rights.can_repair(*problem.course_id)) {
+        out.button = {tr.text(msg("Allow more devices")), "/admin/problems/devices"};
         out.fields = {{"user", student}, {"course", course}};
     }
     else if (problem.kind->name == "course_paused" &&
-             rights_of(who, right::course).can_edit(*problem.course_id))
+             rights_of(viewer, right::course).can_edit(*problem.course_id))
     {
-        out.button = {tr.text(say("Resume course")), "/admin/courses/" + course + "/resume"};
+        out.button = {tr.text(msg("Resume course")), "/admin/courses/" + course + "/resume"};
         out.fields = {{"action", "resume"}};
     }
-    else if (out.button.path == "/admin/problems#course-" + course && may.can_repair(*problem.course_id)) {
+    else if (out.button.path == "/admin/problems#course-" + course && rights.can_repair(*problem.course_id)) {
         out.button.path = "/admin/problems/audits"; // only operators have this form on Health
         out.fields = {{"course", course}, {"what", "repair"}, {"reason", out.cause}};
     }
-    else if (const auto path = problem_message_path(problem, who); !path.empty())
-        out.button = {tr.text(say("Message these students")), path};
-    else if (problem.user_id || !may_fix(who, problem))
+    else if (const auto path = problem_message_path(problem, viewer); !path.empty())
+        out.button = {tr.text(msg("Message these students")), path};
+    else if (problem.user_id || !may_fix(viewer, problem))
         out.button = {};
 
     if (const auto path = contacts.path(problem.user_id); !path.empty())
         out.links.push_back({name_or_email("", problem.email), path});
     if (const auto path = problem_students_path(problem);
-        !path.empty() && path != out.button.path && may.can_view(*problem.course_id))
-        out.links.push_back({tr.text(say("View affected students")), path});
+        !path.empty() && path != out.button.path && rights.can_view(*problem.course_id))
+        out.links.push_back({tr.text(msg("View affected students")), path});
     return out;
 }
 

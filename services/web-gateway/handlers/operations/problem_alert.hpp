@@ -9,8 +9,8 @@
 
 namespace coursegate::web_gateway {
 
-// It offers only the pages and actions that `who` may use.
-site::alert problem_alert(const texts::localizer& tr, const staff_problem& problem, const visitor& who,
+// It offers only the pages and actions that `viewer` may use.
+site::alert problem_alert(const texts::localizer& tr, const staff_problem& problem, const visitor& viewer,
     const site::contact_links& contacts);
 
 } // namespace coursegate::web_gateway

@@ -32,15 +32,15 @@ std::string_view blocked_reason_of(courses::task_state state)
 {
     switch (state) {
     case courses::task_state::waiting_for_review:
-        return texts::say("Waiting for review on Stepik");
+        return texts::msg("Waiting for review on Stepik");
     case courses::task_state::no_attempts_left:
-        return texts::say("No attempts left");
+        return texts::msg("No attempts left");
     case courses::task_state::closed:
     case courses::task_state::not_open:
     case courses::task_state::unsolved:
         break;
     }
-    return texts::say("Closed on Stepik");
+    return texts::msg("Closed on Stepik");
 }
 
 // Each of the student's lessons has the form of the contact's page that unlocks it.
@@ -65,27 +65,27 @@ std::string students_path_of(std::int64_t course_id, std::string_view kind)
 
 std::string problem_students_path(const faults::fault& problem)
 {
-    const bool has_list =
-        std::ranges::count(kinds_with_students, problem.kind->name) > 0 && problem.people + problem.n > 0;
+    const bool has_list = std::ranges::count(kinds_with_students, problem.kind->name) > 0 &&
+                          problem.people + problem.item_count > 0;
     return has_list ? students_path_of(problem.course_id.value_or(0), problem.kind->name) : std::string();
 }
 
-std::string problem_message_path(const faults::fault& problem, const visitor& who)
+std::string problem_message_path(const faults::fault& problem, const visitor& viewer)
 {
     if (problem.kind->name != "students_not_connected" ||
-        !rights_of(who, right::students).can_edit(*problem.course_id))
+        !rights_of(viewer, right::students).can_edit(*problem.course_id))
         return {};
     return "/admin/new-message?audience=unconnected&course=" + std::to_string(*problem.course_id);
 }
 
-async::task<http::response> problem_students_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> problem_students_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto course_id = query.required_id("course");
     const auto kind = query.required_text("kind");
     const auto cursor = query.text("cursor");
     query.reject_unread_fields();
-    require_can_view(who, course_id);
+    require_can_view(viewer, course_id);
     if (std::ranges::count(kinds_with_students, kind) == 0)
         throw invalid("kind", "This kind of problem has no list of students.");
     const auto after = cursor ? site::validate_uuid(*cursor, "cursor") : base::uuid();
@@ -95,7 +95,7 @@ async::task<http::response> problem_students_page(gateway& app, http::request& r
     std::vector<blocked_video> blocked;
     const auto students = co_await app.db.snapshot([&](db::transaction& tx) {
         auto out = list_problem_students(tx, course_id, kind, after, problem_students_per_page);
-        links = {tx, who, out, &problem_student::user_id};
+        links = {tx, viewer, out, &problem_student::user_id};
         if (is_about_tasks) {
             std::vector<base::uuid> user_ids;
             for (const auto& student : out)
@@ -105,15 +105,15 @@ async::task<http::response> problem_students_page(gateway& app, http::request& r
         return out;
     });
 
-    const site::page_translator tr(app.pages, who);
+    const site::page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["sentence"] =
         is_about_tasks
-            ? tr.text(texts::say(
+            ? tr.text(texts::msg(
                   "These students cannot finish a lesson on Stepik without help. You can unlock its video, but that does not count as a pass."))
             : tr.text(std::ranges::find(faults::kinds(), kind, &slices::fault_kind::name)->says.front());
     data["course_id"] = course_id;
-    data["may_unlock"] = rights_of(who, right::students).can_edit(course_id);
+    data["may_unlock"] = rights_of(viewer, right::students).can_edit(course_id);
     data["rows"] = nlohmann::json::array();
     for (const auto& student : students) {
         auto& row = data["rows"].emplace_back();
@@ -123,7 +123,7 @@ async::task<http::response> problem_students_page(gateway& app, http::request& r
     if (std::ssize(students) == problem_students_per_page)
         data["next_path"] =
             students_path_of(course_id, kind) + "&cursor=" + base::to_string(students.back().user_id);
-    co_return render_admin_page(app, who, health_path, "problem_students", std::move(data));
+    co_return render_admin_page(app, viewer, health_path, "problem_students", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

@@ -16,11 +16,11 @@ std::string students_path_of(std::int64_t course_id, std::string_view kind);
 // Empty if the problem has no such list.
 std::string problem_students_path(const faults::fault& problem);
 
-// Where `who` can write to the students who have to act; empty if there are none.
-std::string problem_message_path(const faults::fault& problem, const visitor& who);
+// Where `viewer` can write to the students who have to act; empty if there are none.
+std::string problem_message_path(const faults::fault& problem, const visitor& viewer);
 
 // GET /admin/problems/students?course=…&kind=…
 async::task<http::response> problem_students_page(
-    gateway& app, http::request& request, const site::visitor& who);
+    gateway& app, http::request& request, const site::visitor& viewer);
 
 } // namespace coursegate::web_gateway

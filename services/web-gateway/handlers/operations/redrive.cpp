@@ -12,22 +12,22 @@ namespace {
 
 constexpr std::chrono::seconds redrive_start_delay{2};
 
-nlohmann::json selection_json(const dead_letter_filter& which, const dead_letter_matches& found)
+nlohmann::json selection_json(const dead_letter_filter& filter, const dead_letter_matches& found)
 {
     nlohmann::json out;
     out["messages"] = found.messages.size();
-    if (!which.ids.empty())
-        out["only"] = which.ids;
-    if (!which.cause.empty())
-        out["reason_contains"] = which.cause;
-    if (which.from)
-        out["from"] = base::to_iso8601(*which.from);
-    if (which.to)
-        out["to"] = base::to_iso8601(*which.to);
-    if (which.course_id)
-        out["course_id"] = *which.course_id;
-    if (which.people)
-        out["people"] = *which.people;
+    if (!filter.ids.empty())
+        out["only"] = filter.ids;
+    if (!filter.cause.empty())
+        out["reason_contains"] = filter.cause;
+    if (filter.from)
+        out["from"] = base::to_iso8601(*filter.from);
+    if (filter.to)
+        out["to"] = base::to_iso8601(*filter.to);
+    if (filter.course_id)
+        out["course_id"] = *filter.course_id;
+    if (filter.people)
+        out["people"] = *filter.people;
     return out;
 }
 
@@ -42,9 +42,9 @@ std::vector<std::string> message_ids_of(const std::vector<failed_message>& messa
 } // namespace
 
 async::task<dead_letter_matches> search_dead_letters(
-    gateway& app, std::string queue, dead_letter_filter which)
+    gateway& app, std::string queue, dead_letter_filter filter)
 {
-    auto out = co_await app.dead_letters.search(queue, std::move(which));
+    auto out = co_await app.dead_letters.search(queue, std::move(filter));
     auto body = [&](db::transaction& tx) { mark_already_processed(tx, queue, out.messages); };
     if (!out.messages.empty())
         co_await app.db.transact(body);
@@ -67,16 +67,16 @@ async::task<std::set<std::string>> find_matching_people(gateway& app, student_sc
 }
 
 base::uuid record_redrive(db::transaction& tx, const actor& by, const std::string& queue,
-    const dead_letter_filter& which, const dead_letter_matches& found)
+    const dead_letter_filter& filter, const dead_letter_matches& found)
 {
     redrive job;
     job.id = base::new_uuid();
     job.queue = queue;
-    job.actor = by.who;
+    job.actor = by.principal;
     for (const auto& m : found.messages)
         (m.is_done ? job.previously_processed : job.requeued_message_ids).push_back(m.message_id);
     save_redrive(tx, job);
-    auto after = selection_json(which, found);
+    auto after = selection_json(filter, found);
     after["redrive"] = base::to_string(job.id);
     after["previously_processed"] = job.previously_processed.size();
     write_audit(tx, by, "messages.redrive", "queue/" + queue, nullptr, after);
@@ -94,10 +94,10 @@ async::task<void> execute_redrive(gateway& app, base::uuid id)
 }
 
 async::task<void> discard_dead_letters(
-    gateway& app, const actor& by, std::string queue, dead_letter_filter which, dead_letter_matches found)
+    gateway& app, const actor& by, std::string queue, dead_letter_filter filter, dead_letter_matches found)
 {
     co_await app.db.transact([&](db::transaction& tx) {
-        write_audit(tx, by, "messages.discard", "queue/" + queue, nullptr, selection_json(which, found));
+        write_audit(tx, by, "messages.discard", "queue/" + queue, nullptr, selection_json(filter, found));
     });
     co_await app.dead_letters.drop(queue, message_ids_of(found.messages));
 }

@@ -17,7 +17,7 @@ namespace coursegate::web_gateway {
 // As dead_letters::search(), and marks the messages whose effect is already there. A redrive drops those and does not
 // send them.
 async::task<dead_letter_matches> search_dead_letters(
-    gateway& app, std::string queue, dead_letter_filter which);
+    gateway& app, std::string queue, dead_letter_filter filter);
 
 // For dead_letter_filter::people: the ids of the people in `scope` that match `text` (email, name, Stepik id).
 async::task<std::set<std::string>> find_matching_people(gateway& app, student_scope scope, std::string text);
@@ -27,12 +27,12 @@ async::task<std::set<std::string>> find_matching_people(gateway& app, student_sc
 // carrying it out again sends back the messages that are still there. A crash of the reader in the middle leaves some
 // messages in both queues; the reader continues after its restart and handles no message twice.
 base::uuid record_redrive(db::transaction& tx, const actor& by, const std::string& queue,
-    const dead_letter_filter& which, const dead_letter_matches& found);
+    const dead_letter_filter& filter, const dead_letter_matches& found);
 async::task<void> execute_redrive(gateway& app, base::uuid id);
 
 // Drops the messages permanently, after writing the audit row.
 async::task<void> discard_dead_letters(
-    gateway& app, const actor& by, std::string queue, dead_letter_filter which, dead_letter_matches found);
+    gateway& app, const actor& by, std::string queue, dead_letter_filter filter, dead_letter_matches found);
 
 struct redrive_result
 {

@@ -36,20 +36,20 @@ constexpr int max_problems_read = 50; // the critical ones among them are listed
 // "Today 14 students were active, 9 passed a lesson, 1 is stuck"
 std::string headline_of(const page_translator& tr, const daily_activity& today, int stuck)
 {
-    std::string what;
+    std::string summary;
     if (today.passed > 0 && today.passed >= today.studied)
-        what = tr.plural(say("{n} student passed at least one lesson"),
-            say("{n} students passed at least one lesson"), today.passed);
+        summary = tr.plural(msg("{n} student passed at least one lesson"),
+            msg("{n} students passed at least one lesson"), today.passed);
     else if (today.studied == 0)
-        what = tr.text(say("no students have been active yet"));
+        summary = tr.text(msg("no students have been active yet"));
     else {
-        what = tr.plural(say("{n} student was active"), say("{n} students were active"), today.studied);
+        summary = tr.plural(msg("{n} student was active"), msg("{n} students were active"), today.studied);
         if (today.passed > 0)
-            what += ", " + tr.plural(say("{n} passed a lesson"), say("{n} passed lessons"), today.passed);
+            summary += ", " + tr.plural(msg("{n} passed a lesson"), msg("{n} passed lessons"), today.passed);
     }
     if (stuck > 0)
-        what += ", " + tr.plural(say("{n} is stuck"), say("{n} are stuck"), stuck);
-    return tr.text(say("Today {what}"), {{"what", what}});
+        summary += ", " + tr.plural(msg("{n} is stuck"), msg("{n} are stuck"), stuck);
+    return tr.text(msg("Today {what}"), {{"what", summary}});
 }
 
 // When the earliest of a line's `count` rows began to wait, or when it is scheduled.
@@ -58,49 +58,49 @@ std::string describe_earliest(const page_translator& tr, const agenda_item& firs
     // The database's clock may be slightly ahead.
     const bool is_upcoming = first.since > tr.now() + std::chrono::seconds(5);
     if (!is_upcoming && first.title.empty())
-        return count > 1 ? tr.text(say("Oldest: {when}"), {{"when", tr.time_ago(first.since)}})
+        return count > 1 ? tr.text(msg("Oldest: {when}"), {{"when", tr.time_ago(first.since)}})
                          : tr.time_ago(first.since);
-    const auto what = (first.title.empty() ? "" : first.title + " · ") +
-                      tr.format_event_time(first.since, {first.time_zone, first.is_at_venue});
-    return is_upcoming && count > 1 ? tr.text(say("Up next: {what}"), {{"what", what}}) : what;
+    const auto summary = (first.title.empty() ? "" : first.title + " · ") +
+                         tr.format_event_time(first.since, {first.time_zone, first.is_at_venue});
+    return is_upcoming && count > 1 ? tr.text(msg("Up next: {what}"), {{"what", summary}}) : summary;
 }
 
 // Collects the lines for one reader, in the order of the calls.
 struct agenda_writer
 {
-    const visitor& who;
+    const visitor& viewer;
     const page_translator& tr;
     std::vector<agenda_line>& lines;
 
     void add_problems(db::transaction& tx) const
     {
-        auto all = list_staff_problems(tx, rights_of(who, right::students), max_problems_read);
+        auto all = list_staff_problems(tx, rights_of(viewer, right::students), max_problems_read);
         std::ranges::stable_partition(all, &staff_problem::is_critical);
-        const site::contact_links contacts(tx, who, all, &staff_problem::user_id);
+        const site::contact_links contacts(tx, viewer, all, &staff_problem::user_id);
         for (int shown = 0; const auto& problem : all) {
             if (++shown > max_problems_listed) {
-                lines.push_back({"problem", tr.text(say("There are more problems")), "",
-                    {{tr.text(say("Show all")), std::string(health_path)}}});
+                lines.push_back({"problem", tr.text(msg("There are more problems")), "",
+                    {{tr.text(msg("Show all")), std::string(health_path)}}});
                 break;
             }
             auto facts = problem.course_title;
             if (problem.since)
                 facts += (facts.empty() ? "" : " · ") +
-                         tr.text(say("Since {when}."), {{"when", tr.format_time(*problem.since)}});
+                         tr.text(msg("Since {when}."), {{"when", tr.format_time(*problem.since)}});
             lines.push_back({"problem", problem_summary(tr, problem), facts,
                 {{tr.text(problem.kind->link), problem.help_page_path()}}});
-            if (const auto path = problem_message_path(problem, who); !path.empty())
-                lines.back().actions.push_back({tr.text(say("Message these students")), path});
+            if (const auto path = problem_message_path(problem, viewer); !path.empty())
+                lines.back().actions.push_back({tr.text(msg("Message these students")), path});
             lines.back().cause = translate(tr, problem.explanation());
             lines.back().advice = tr.text(problem.kind->advice);
-            lines.back().alert = problem_alert(tr, problem, who, contacts);
+            lines.back().alert = problem_alert(tr, problem, viewer, contacts);
         }
     }
 
     // `all` has the oldest rows first.
     void add_module_agenda_line(const slices::today_line& line, const std::vector<agenda_item>& all) const
     {
-        const auto may = rights_of(who, line.needs);
+        const auto may = rights_of(viewer, line.needs);
         const agenda_item* oldest = nullptr;
         std::int64_t count = 0;
         std::map<base::currency, std::int64_t> sums;
@@ -108,7 +108,7 @@ struct agenda_writer
             if (row.kind != line.kind || !row.is_visible_to(may, line.open_to == slices::audience::authors))
                 continue;
             oldest = oldest != nullptr ? oldest : &row;
-            count += row.n;
+            count += row.count;
             if (const auto currency = base::parse_currency(row.currency))
                 sums[*currency] += row.amount;
         }
@@ -136,7 +136,7 @@ struct agenda_writer
                 if (line.is_news)
                     news.push_back(line.kind);
             }
-        const auto rows = find_agenda_items(tx, rights_of(who, right::member), kinds, news, midnight);
+        const auto rows = find_agenda_items(tx, rights_of(viewer, right::member), kinds, news, midnight);
         for (const auto& s : slices::enabled_slices())
             for (const auto& line : s.today_lines)
                 add_module_agenda_line(line, rows);
@@ -146,10 +146,10 @@ struct agenda_writer
     void add_student_group(const std::string& show, std::string sentence) const
     {
         agenda_line out{show, std::move(sentence), "", {}};
-        if (rights_of(who, right::students).can_edit_any())
+        if (rights_of(viewer, right::students).can_edit_any())
             out.actions.push_back(
-                {tr.text(say("Message these students")), "/admin/new-message?audience=" + show});
-        out.actions.push_back({tr.text(say("View list")), "/admin/students?audience=" + show});
+                {tr.text(msg("Message these students")), "/admin/new-message?audience=" + show});
+        out.actions.push_back({tr.text(msg("View list")), "/admin/students?audience=" + show});
         lines.push_back(std::move(out));
     }
 
@@ -157,23 +157,23 @@ struct agenda_writer
     {
         if (stuck.people > 1)
             add_student_group(
-                "stuck", tr.plural(say("{n} student is stuck"), say("{n} students are stuck"), stuck.people));
+                "stuck", tr.plural(msg("{n} student is stuck"), msg("{n} students are stuck"), stuck.people));
         for (const auto& student : stuck.last_seen) {
-            agenda_line one{"stuck_student",
-                tr.text(say("{student} has been stuck on “{lesson}” for a week: {passed} of {total} solved"),
+            agenda_line line{"stuck_student",
+                tr.text(msg("{student} has been stuck on “{lesson}” for a week: {passed} of {total} solved"),
                     {{"student", name_or_email(student.name, student.email)},
                         {"lesson", student.lesson_title}, {"passed", std::to_string(student.steps_passed)},
                         {"total", std::to_string(student.steps_total)}}),
-                tr.text(say("Last seen on Stepik {when}"), {{"when", tr.time_ago(student.last_viewed)}}), {}};
-            one.contact = {name_or_email(student.name, student.email), student_page_path(student.user_id)};
-            one.actions.push_back({tr.text(say("Help student")),
+                tr.text(msg("Last seen on Stepik {when}"), {{"when", tr.time_ago(student.last_viewed)}}), {}};
+            line.contact = {name_or_email(student.name, student.email), student_page_path(student.user_id)};
+            line.actions.push_back({tr.text(msg("Help student")),
                 student_page_path(student.user_id) + "?course=" + std::to_string(student.course_id) +
                     "&lesson=" + std::to_string(student.lesson_id) + "#module-" +
                     std::to_string(student.module_id)});
-            if (rights_of(who, right::students).can_edit(student.course_id))
-                one.actions.push_back({tr.text(say("Send a message")),
+            if (rights_of(viewer, right::students).can_edit(student.course_id))
+                line.actions.push_back({tr.text(msg("Send a message")),
                     "/admin/new-message?student=" + base::to_string(student.user_id)});
-            lines.push_back(std::move(one));
+            lines.push_back(std::move(line));
         }
     }
 
@@ -181,20 +181,20 @@ struct agenda_writer
     {
         for (const auto& blocked : all)
             lines.push_back({std::string(stuck_on_tasks),
-                tr.plural(say("{n} student cannot finish a lesson without help"),
-                    say("{n} students cannot finish a lesson without help"), blocked.people),
+                tr.plural(msg("{n} student cannot finish a lesson without help"),
+                    msg("{n} students cannot finish a lesson without help"), blocked.people),
                 blocked.title,
-                {{tr.text(say("View list")), students_path_of(blocked.course_id, stuck_on_tasks)}}});
+                {{tr.text(msg("View list")), students_path_of(blocked.course_id, stuck_on_tasks)}}});
     }
 
     void add_inactive_students(int people) const
     {
         if (people >= max_segment_count)
-            add_student_group("away", tr.text(say("{n} or more students have been inactive for two weeks"),
+            add_student_group("away", tr.text(msg("{n} or more students have been inactive for two weeks"),
                                           {{"n", tr.number(people)}}));
         else if (people > 0)
-            add_student_group("away", tr.plural(say("{n} student has been inactive for two weeks"),
-                                          say("{n} students have been inactive for two weeks"), people));
+            add_student_group("away", tr.plural(msg("{n} student has been inactive for two weeks"),
+                                          msg("{n} students have been inactive for two weeks"), people));
     }
 
     void add_students_without_account(int people) const
@@ -202,9 +202,9 @@ struct agenda_writer
         if (people > 0)
             lines.push_back({"no_account",
                 tr.plural(
-                    say("{n} student has no account yet"), say("{n} students have no account yet"), people),
-                tr.text(say("Students get no videos or messages until they sign in.")),
-                {{tr.text(say("Invite students")), "/admin/students?show=no-account"}}});
+                    msg("{n} student has no account yet"), msg("{n} students have no account yet"), people),
+                tr.text(msg("Students get no videos or messages until they sign in.")),
+                {{tr.text(msg("Invite students")), "/admin/students?show=no-account"}}});
     }
 
     // `people`: by course.
@@ -214,7 +214,7 @@ struct agenda_writer
         for (const auto& course : courses)
             if (const auto found = people.find(course.id); found != people.end() && !course.archived_at)
                 lines.push_back({"former", unenrolled_summary(tr, found->second), course.title,
-                    {{tr.text(say("View list")), unenrolled_page_path(course.id)}}});
+                    {{tr.text(msg("View list")), unenrolled_page_path(course.id)}}});
     }
 
     void add_expiring_access(db::transaction& tx, const std::vector<std::int64_t>& courses) const
@@ -224,27 +224,27 @@ struct agenda_writer
         expiring.parts.push_back({.term = within_week, .courses = courses});
         if (const int people = site::count_audience(tx, expiring); people > 0)
             lines.push_back({"ends",
-                tr.plural(say("Access expires for {n} student within a week"),
-                    say("Access expires for {n} students within a week"), people),
+                tr.plural(msg("Access expires for {n} student within a week"),
+                    msg("Access expires for {n} students within a week"), people),
                 "",
-                {{tr.text(say("View list")), "/admin/students?" + site::to_query_string({{within_week}})}}});
+                {{tr.text(msg("View list")), "/admin/students?" + site::to_query_string({{within_week}})}}});
     }
 };
 
 } // namespace
 
-agenda read_agenda(db::transaction& tx, const visitor& who, const page_translator& tr,
+agenda read_agenda(db::transaction& tx, const visitor& viewer, const page_translator& tr,
     const std::vector<course>& courses, const std::vector<base::time_point>& days)
 {
     agenda out;
-    const agenda_writer writer{who, tr, out.lines};
-    const auto may = rights_of(who, right::students);
+    const agenda_writer writer{viewer, tr, out.lines};
+    const auto may = rights_of(viewer, right::students);
     for (const auto& c : courses)
         if (may.can_view(c.id))
             out.courses.push_back(c.id);
     out.today = load_daily_activity(tx, out.courses, days);
     const auto stuck = find_stuck_students(tx, out.courses, max_stuck_listed);
-    out.headline = out.courses.empty() ? tr.text(say("Today")) : headline_of(tr, out.today, stuck.people);
+    out.headline = out.courses.empty() ? tr.text(msg("Today")) : headline_of(tr, out.today, stuck.people);
 
     writer.add_problems(tx);
     writer.add_module_agenda_lines(tx, days.at(days.size() - 2));
@@ -278,11 +278,11 @@ async::task<http::response> today_route(gateway& app, api_call& call)
     if (!is_time_zone(seen_by.time_zone))
         throw invalid("time_zone", "Invalid time zone. Use a name such as Europe/Kyiv.");
     seen_by.language = response_language(
-        call.request, requested_language, call.who.language.empty() ? "en" : call.who.language);
+        call.request, requested_language, call.viewer.language.empty() ? "en" : call.viewer.language);
     const page_translator tr(app.pages, seen_by);
     const auto days = recent_day_starts(tr.now(), 1, seen_by);
     const auto found = co_await app.db.snapshot(
-        [&](db::transaction& tx) { return read_agenda(tx, call.who, tr, list_courses(tx), days); });
+        [&](db::transaction& tx) { return read_agenda(tx, call.viewer, tr, list_courses(tx), days); });
     nlohmann::json out{{"headline", found.headline}, {"lines", nlohmann::json::array()}};
     for (const auto& line : found.lines)
         out["lines"].push_back(agenda_line_json(line));

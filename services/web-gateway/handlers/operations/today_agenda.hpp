@@ -47,7 +47,7 @@ struct agenda
 
 // `courses` has at least those whose students the reader sees. `days` is as for load_daily_activity(): the last of them
 // is the reader's today.
-agenda read_agenda(db::transaction& tx, const visitor& who, const site::page_translator& tr,
+agenda read_agenda(db::transaction& tx, const visitor& viewer, const site::page_translator& tr,
     const std::vector<course>& courses, const std::vector<base::time_point>& days);
 
 // {kind, sentence, facts, cause, advice, is_news, actions: [{label, page}]}

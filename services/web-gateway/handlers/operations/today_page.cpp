@@ -53,24 +53,24 @@ struct today_view
     site::contact_links contacts;
 };
 
-today_view load_today_view(db::transaction& tx, const visitor& who, const page_translator& tr,
+today_view load_today_view(db::transaction& tx, const visitor& viewer, const page_translator& tr,
     const std::vector<base::time_point>& days)
 {
     today_view out;
-    out.courses = list_visible_courses(tx, rights_of(who, right::member));
+    out.courses = list_visible_courses(tx, rights_of(viewer, right::member));
     std::vector<std::int64_t> courses;
     for (const auto& c : out.courses)
         courses.push_back(c.id);
-    out.steps = load_setup_checklists(tx, courses, who.user_id);
+    out.steps = load_setup_checklists(tx, courses, viewer.user_id);
     if (!out.steps.empty())
         out.sync_health = health_of_courses(tx);
     out.readiness = faults::load_readiness(tx, courses);
-    out.agenda = read_agenda(tx, who, tr, out.courses, days);
+    out.agenda = read_agenda(tx, viewer, tr, out.courses, days);
     out.enrolled = count_enrolled(tx, out.agenda.courses);
     out.latency =
         load_unlock_latency(tx, {out.agenda.courses}, {days.end() - 2, days.end()}, max_unlocks_measured);
     out.unlocks = list_recent_unlocks(tx, out.agenda.courses, unlocks_shown);
-    out.contacts = {tx, who, out.unlocks, &recent_unlock::user_id};
+    out.contacts = {tx, viewer, out.unlocks, &recent_unlock::user_id};
     return out;
 }
 
@@ -106,16 +106,16 @@ nlohmann::json activity_json(const pages& renderer, const page_translator& tr, c
 
 // null: no module sells. A team member's zero could hide sales of other courses, so only owners see a zero.
 nlohmann::json revenue_figure_json(
-    const page_translator& tr, const visitor& who, const std::vector<agenda_line>& lines)
+    const page_translator& tr, const visitor& viewer, const std::vector<agenda_line>& lines)
 {
     if (const auto sales = std::ranges::find(lines, revenue_line_kind, &agenda_line::kind);
         sales != lines.end())
         return {{"total", sales->total}, {"path", sales->actions.front().page},
-            {"orders", tr.plural(say("{n} order today"), say("{n} orders today"), sales->count)}};
+            {"orders", tr.plural(msg("{n} order today"), msg("{n} orders today"), sales->count)}};
     const bool sells = std::ranges::any_of(slices::enabled_slices(), [](const slices::slice& slice) {
         return std::ranges::count(slice.today_lines, revenue_line_kind, &slices::today_line::kind) > 0;
     });
-    if (!sells || !rights_of(who, right::owner).can_edit_any())
+    if (!sells || !rights_of(viewer, right::owner).can_edit_any())
         return nullptr;
     return {{"total", "0"}, {"path", ""}};
 }
@@ -141,9 +141,9 @@ nlohmann::json linked_line_json(const agenda_line& line)
     out["icon"] = icon_of(line);
     out["actions"][0]["is_first"] = true;
     const auto& [name, path] = line.contact;
-    if (const auto at = line.sentence.find(name); !name.empty() && at != std::string::npos)
-        out.update({{"sentence", line.sentence.substr(0, at)}, {"contact_name", name}, {"contact_path", path},
-            {"after_name", line.sentence.substr(at + name.size())}});
+    if (const auto position = line.sentence.find(name); !name.empty() && position != std::string::npos)
+        out.update({{"sentence", line.sentence.substr(0, position)}, {"contact_name", name},
+            {"contact_path", path}, {"after_name", line.sentence.substr(position + name.size())}});
     return out;
 }
 
@@ -187,10 +187,10 @@ nlohmann::json daily_passes_chart_json(
     if (std::ranges::max(passes) == 0)
         return nullptr;
     auto chart = site::period_chart(
-        tr, period, "passes", tr.text(say("Lessons passed per day")), site::count_scale(tr));
+        tr, period, "passes", tr.text(msg("Lessons passed per day")), site::count_scale(tr));
     chart.series = {
-        {tr.text(say("Lessons passed")), site::chart_style::bars, {passes.begin(), passes.end()}}};
-    chart.points.back().label = tr.text(say("Today"));
+        {tr.text(msg("Lessons passed")), site::chart_style::bars, {passes.begin(), passes.end()}}};
+    chart.points.back().label = tr.text(msg("Today"));
     chart.highlights_last = true;
     return site::chart_json(chart);
 }
@@ -204,9 +204,9 @@ public:
 
     async::task<std::optional<std::string>> format_events(const std::vector<item_with_cursor>&) override
     {
-        const bool is_there = co_await app_.db.transact(
+        const bool is_session_valid = co_await app_.db.transact(
             [&](db::transaction& tx) { return find_session(tx, token_hash_).has_value(); });
-        if (!is_there)
+        if (!is_session_valid)
             co_return std::nullopt;
         http::sse_event event;
         event.event = "changed";
@@ -221,18 +221,18 @@ private:
 
 } // namespace
 
-async::task<http::response> today_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> today_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader(request).reject_unread_fields();
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     const site::report_period period(days_shown, tr.now(), tr.seen_by);
     const auto view = co_await app.db.snapshot(
-        [&](db::transaction& tx) { return load_today_view(tx, who, tr, period.bounds); });
+        [&](db::transaction& tx) { return load_today_view(tx, viewer, tr, period.bounds); });
 
     nlohmann::json data;
     data["date"] = tr.format_day(tr.now());
-    const auto may = rights_of(who, right::owner);
-    auto waiting = may.own; // an author's that are not connected yet
+    const auto rights = rights_of(viewer, right::owner);
+    auto waiting = rights.own_courses; // an author's that are not connected yet
     for (const auto& c : view.courses)
         waiting.erase(c.id);
     data["waiting"] = nlohmann::json::array();
@@ -243,9 +243,9 @@ async::task<http::response> today_page(gateway& app, http::request& request, con
     data["starts"] = view.courses.empty() && waiting.empty();
     for (const auto& step : view.steps) {
         const auto step_course = std::find_if(view.courses.begin(), view.courses.end(),
-            [&](const course& one) { return one.id == step.course_id; });
+            [&](const course& candidate) { return candidate.id == step.course_id; });
         const auto reading = view.sync_health.find(step.course_id);
-        if (!may.can_edit(step.course_id))
+        if (!rights.can_edit(step.course_id))
             continue;
         data["first_steps"] = setup_checklist_json(tr, app, *step_course, step,
             reading == view.sync_health.end() ? std::nullopt : std::optional(reading->second));
@@ -257,16 +257,16 @@ async::task<http::response> today_page(gateway& app, http::request& request, con
             break; // show one course's checklist at a time
         }
     }
-    data["revenue"] = revenue_figure_json(tr, who, view.agenda.lines);
+    data["revenue"] = revenue_figure_json(tr, viewer, view.agenda.lines);
     add_agenda(data, view.agenda.lines);
     if (!view.agenda.courses.empty())
         data["activity"] = activity_json(app.pages, tr, view);
     data["unlocks"] = recent_unlocks_json(tr, view);
     data["chart"] = daily_passes_chart_json(tr, view.agenda.today.passes, period);
-    co_return render_admin_page(app, who, "/admin", "today", std::move(data));
+    co_return render_admin_page(app, viewer, "/admin", "today", std::move(data));
 }
 
-async::task<http::response> staff_updates_stream(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> staff_updates_stream(gateway& app, http::request& request, const visitor& viewer)
 {
     constexpr std::int64_t oldest = 1000;                   // seconds; a page polls more often anyway
     constexpr std::chrono::milliseconds batch_window{3000}; // the first event is sent at once
@@ -274,16 +274,16 @@ async::task<http::response> staff_updates_stream(gateway& app, http::request& re
     const std::chrono::seconds age{std::min(query.id("age").value_or(1), oldest)};
     query.reject_unread_fields();
     feed_filter filter;
-    filter.visible_courses = rights_of(who).viewable_courses();
+    filter.visible_courses = rights_of(viewer).viewable_courses();
     const auto from = co_await app.db.transact(
         [&](db::transaction& tx) { return feed_cursor_since(tx, base::now() - age); });
 
     auto out = sse_response();
     out.stream = [&app, filter, from, batch_window,
                      token_hash = base::sha256(session_token_of(request).value_or("")),
-                     log = request.log](http::stream_writer& to) -> async::task<void> {
+                     log = request.log](http::stream_writer& output) -> async::task<void> {
         refresh_formatter formatter(app, token_hash);
-        co_await follow_feed(app, to, filter, from, formatter, batch_window, log);
+        co_await follow_feed(app, output, filter, from, formatter, batch_window, log);
     };
     co_return out;
 }

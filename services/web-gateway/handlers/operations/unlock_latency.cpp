@@ -45,31 +45,31 @@ nlohmann::json unlock_latency_json(const pages& renderer, const page_translator&
     nlohmann::json out{{"any", !all.empty()}, {"is_today", period.days == 1}};
     if (all.empty())
         return out;
-    const auto& whole = all.front();
+    const auto& overall = all.front();
     const auto add = [&](std::string_view title, double latency_percentiles::* percentile) {
         out["metrics"].push_back(
-            site::metric_json(tr.text(title), format_seconds(renderer, tr, whole.*percentile),
+            site::metric_json(tr.text(title), format_seconds(renderer, tr, overall.*percentile),
                 previous.empty() ? ""
                                  : site::previous_period_note(
                                        tr, format_seconds(renderer, tr, previous.front().*percentile))));
     };
-    add(say("Median unlock time"), &latency_percentiles::p50);
+    add(msg("Median unlock time"), &latency_percentiles::p50);
     // With fewer videos, a percentile is only the slowest of them.
-    if (whole.count >= 20)
-        add(say("95th percentile"), &latency_percentiles::p95);
-    if (whole.count >= 100)
-        add(say("99th percentile"), &latency_percentiles::p99);
+    if (overall.count >= 20)
+        add(msg("95th percentile"), &latency_percentiles::p95);
+    if (overall.count >= 100)
+        add(msg("99th percentile"), &latency_percentiles::p99);
     out["metrics"].push_back(site::metric_json(
-        tr.text(say("Measured on")), tr.plural(say("{n} video"), say("{n} videos"), whole.count)));
-    out["is_sample"] = whole.is_sample;
+        tr.text(msg("Measured on")), tr.plural(msg("{n} video"), msg("{n} videos"), overall.count)));
+    out["is_sample"] = overall.is_sample;
 
     auto chart = site::period_chart(
-        tr, period, "latency", tr.text(say("Time to unlock a video")), site::duration_scale(renderer, tr));
+        tr, period, "latency", tr.text(msg("Time to unlock a video")), site::duration_scale(renderer, tr));
     chart.series = {
-        latency_series(tr.text(say("Median")), site::chart_style::bars, all, &latency_percentiles::p50),
+        latency_series(tr.text(msg("Median")), site::chart_style::bars, all, &latency_percentiles::p50),
         latency_series(
-            tr.text(say("95th percentile")), site::chart_style::line, all, &latency_percentiles::p95),
-        latency_series(tr.text(say("Median in the previous period")), site::chart_style::comparison, previous,
+            tr.text(msg("95th percentile")), site::chart_style::line, all, &latency_percentiles::p95),
+        latency_series(tr.text(msg("Median in the previous period")), site::chart_style::comparison, previous,
             &latency_percentiles::p50)};
     out["chart"] = site::chart_json(chart);
     return out;
@@ -86,15 +86,15 @@ async::task<http::response> unlock_latency_route(gateway& app, api_call& call)
     query_reader query(call.request);
     live_filter filter;
     filter.course_id = query.id("course");
-    reader whose_day;
-    whose_day.time_zone = query.text("time_zone").value_or(whose_day.time_zone);
+    reader seen_by;
+    seen_by.time_zone = query.text("time_zone").value_or(seen_by.time_zone);
     query.reject_unread_fields();
-    if (!is_time_zone(whose_day.time_zone))
+    if (!is_time_zone(seen_by.time_zone))
         throw invalid("time_zone", "Invalid time zone. Use a name such as Europe/Kyiv.");
     if (filter.course_id)
         require_can_view(call.staff.rights, *filter.course_id);
     filter.visible_courses = call.staff.rights.viewable_courses();
-    const auto hours = hours_of_today(base::now(), whose_day);
+    const auto hours = hours_of_today(base::now(), seen_by);
     const auto found =
         co_await app.db.transact([&](db::transaction& tx) { return load_unlock_latency(tx, filter, hours); });
     const auto shape = [](const latency_percentiles& t) -> nlohmann::json {
@@ -106,9 +106,9 @@ async::task<http::response> unlock_latency_route(gateway& app, api_call& call)
     for (const auto& latency : found) {
         if (latency.bar < 0)
             continue;
-        auto one = shape(latency);
-        one["from"] = base::to_iso8601(hours[static_cast<std::size_t>(latency.bar)]);
-        out["hours"].push_back(std::move(one));
+        auto item = shape(latency);
+        item["from"] = base::to_iso8601(hours[static_cast<std::size_t>(latency.bar)]);
+        out["hours"].push_back(std::move(item));
     }
     co_return http::response::json(200, out);
 }

@@ -44,16 +44,16 @@ using lesson_request_fn = base::uuid (*)(
 async::task<http::response> handle_lesson_request(gateway& app, api_call& call, lesson_request_fn submit)
 {
     body_reader body(call.request);
-    const auto who = body.text("user");
+    const auto id_or_email = body.text("user");
     const auto course_id = validate_id(body.integer("course"), "course");
     const auto lesson_id = validate_id(body.integer("lesson"), "lesson");
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     call.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
 
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_can_edit(call.staff.rights, course_id);
-        const auto user = require_student(tx, scope_of(call.staff), who, "user");
+        const auto user = require_student(tx, scope_of(call.staff), id_or_email, "user");
         const auto course = require_course(tx, course_id, "course");
         require_lesson(tx, course, lesson_id);
         return json_response(202, accepted_json(submit(tx, call.by, user.id, course_id, lesson_id)));
@@ -110,13 +110,13 @@ async::task<http::response> revoke_route(gateway& app, api_call& call)
 async::task<http::response> add_devices_route(gateway& app, api_call& call)
 {
     body_reader body(call.request);
-    const auto who = body.text("user");
+    const auto id_or_email = body.text("user");
     const auto course_id = validate_id(body.integer("course"), "course");
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_can_repair(call.staff.rights, course_id);
-        const auto user = require_student(tx, scope_of(call.staff), who, "user");
+        const auto user = require_student(tx, scope_of(call.staff), id_or_email, "user");
         require_course(tx, course_id, "course");
         return json_response(202, accepted_json(request_more_devices(tx, call.by, user.id, course_id)));
     });
@@ -125,13 +125,13 @@ async::task<http::response> add_devices_route(gateway& app, api_call& call)
 async::task<http::response> sync_student_route(gateway& app, api_call& call)
 {
     body_reader body(call.request);
-    const auto who = body.optional_text("user");
+    const auto id_or_email = body.optional_text("user");
     auto stepik_user_id = body.optional_integer("stepik_user_id");
     const auto course_id = validate_id(body.integer("course"), "course");
     body.reject_unread_fields();
-    if (who && stepik_user_id)
+    if (id_or_email && stepik_user_id)
         throw invalid("stepik_user_id", "Specify user or stepik_user_id, not both.");
-    if (!who && !stepik_user_id)
+    if (!id_or_email && !stepik_user_id)
         throw request_error(
             error_kind::invalid, slug::missing_field, "Specify user or stepik_user_id.", "user");
     if (stepik_user_id)
@@ -140,8 +140,8 @@ async::task<http::response> sync_student_route(gateway& app, api_call& call)
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_can_repair(call.staff.rights, course_id);
         std::optional<user> student;
-        if (who) {
-            student = require_student(tx, scope_of(call.staff), *who, "user");
+        if (id_or_email) {
+            student = require_student(tx, scope_of(call.staff), *id_or_email, "user");
             if (!student->stepik_user_id)
                 throw request_error(error_kind::conflict, slug::no_stepik_account,
                     "This user is not linked to a Stepik account, so there is nothing to sync.", "user");
@@ -171,7 +171,7 @@ async::task<http::response> reconcile_route(gateway& app, api_call& call)
     const auto dry_run = body.optional_flag("dry_run").value_or(true);
     const auto max_repairs = static_cast<int>(
         validate_range(body.optional_integer("max_repairs").value_or(100), "max_repairs", 0, 100'000));
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
 
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {

@@ -11,7 +11,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string contact_list_path(const contact_filter& filter)
 {
@@ -22,27 +22,28 @@ nlohmann::json usual_filter_chips(
     const texts::localizer& tr, const contact_filter& now, const segment_counts& counts)
 {
     auto out = nlohmann::json::array();
-    const auto add = [&](std::string_view title, const contact_filter& one, std::optional<int> count) {
-        const bool is_chosen =
-            one.audience.terms == now.audience.terms && one.is_without_account == now.is_without_account;
+    const auto add = [&](std::string_view title, const contact_filter& chip_filter,
+                         std::optional<int> count) {
+        const bool is_chosen = chip_filter.audience.terms == now.audience.terms &&
+                               chip_filter.is_without_account == now.is_without_account;
         if (count == 0 && !is_chosen)
             return;
         const auto shown = count.value_or(0) == 0        ? std::string()
                            : *count >= max_segment_count ? std::to_string(max_segment_count - 1) + "+"
                                                          : std::to_string(*count);
-        out.push_back({{"path", contact_list_path(one)}, {"name", tr.text(title)}, {"count", shown},
+        out.push_back({{"path", contact_list_path(chip_filter)}, {"name", tr.text(title)}, {"count", shown},
             {"chosen", is_chosen}});
     };
     const auto of_kind = [](const char* kind) {
-        contact_filter one;
-        one.audience.terms.push_back({kind});
-        return one;
+        contact_filter kind_filter;
+        kind_filter.audience.terms.push_back({kind});
+        return kind_filter;
     };
-    add(say("All"), {}, {});
-    add(say("Students"), of_kind("students"), {});
-    add(say("Stuck"), of_kind("stuck"), counts.stuck);
-    add(say("Inactive"), of_kind("away"), counts.away);
-    add(say("No account"), {{}, {}, true}, counts.without_account);
+    add(msg("All"), {}, {});
+    add(msg("Students"), of_kind("students"), {});
+    add(msg("Stuck"), of_kind("stuck"), counts.stuck);
+    add(msg("Inactive"), of_kind("away"), counts.away);
+    add(msg("No account"), {{}, {}, true}, counts.without_account);
     return out;
 }
 
@@ -53,15 +54,15 @@ nlohmann::json filter_option_groups(const texts::localizer& tr, std::vector<site
         return p.title.empty() ? 0 : base::parse_uuid(p.term.subject) ? 1 : 2;
     });
     auto out = nlohmann::json::array();
-    for (const auto& one : choices) {
-        if (one.term.kind == "contacts")
+    for (const auto& choice : choices) {
+        if (choice.term.kind == "contacts")
             continue;
-        const auto label =
-            one.title.empty() ? tr.text(say("General")) : site::describe_audience_part(tr, {one.term, "…"});
+        const auto label = choice.title.empty() ? tr.text(msg("General"))
+                                                : site::describe_audience_part(tr, {choice.term, "…"});
         if (out.empty() || out.back()["group"] != label)
             out.push_back({{"group", label}});
-        out.back()["options"].push_back({{"value", site::to_string(std::vector{one.term})},
-            {"label", site::describe_audience_part(tr, one)}});
+        out.back()["options"].push_back({{"value", site::to_string(std::vector{choice.term})},
+            {"label", site::describe_audience_part(tr, choice)}});
     }
     return out;
 }
@@ -84,15 +85,15 @@ contact_filter parse_contact_filter(site::query_reader& query)
     return out;
 }
 
-bool add_submitted_filter(site::query_reader& query, site::audience_filter& to)
+bool add_submitted_filter(site::query_reader& query, site::audience_filter& filter)
 {
     const auto match = query.text("match").value_or("is");
     const auto added = query.text("filter");
     site::validate_one_of(match, "match", {"is", "is_not"});
     if (!added)
         return false;
-    const auto before = site::to_string(to.terms);
-    to.terms = site::parse_audience_terms(
+    const auto before = site::to_string(filter.terms);
+    filter.terms = site::parse_audience_terms(
         before + (before.empty() ? "" : ",") + (match == "is" ? "" : "-") + *added, "filter");
     return true;
 }
@@ -107,13 +108,13 @@ std::string contact_filter_query(const contact_filter& filter)
 }
 
 nlohmann::json contact_filters_json(const texts::localizer& tr, const contact_filter& filter,
-    const site::audience& chosen, const segment_counts& counts, std::vector<site::audience::part> choices)
+    const site::audience& selected, const segment_counts& counts, std::vector<site::audience::part> choices)
 {
     nlohmann::json out{{"chips", usual_filter_chips(tr, filter, counts)}};
     if (filter.is_without_account)
         return out;
     const auto& terms = filter.audience.terms;
-    for (const auto& part : chosen.parts) {
+    for (const auto& part : selected.parts) {
         auto without = filter;
         if (std::erase(without.audience.terms, part.term) > 0)
             out["applied"]["terms"].push_back(

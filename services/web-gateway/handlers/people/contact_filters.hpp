@@ -21,12 +21,12 @@ struct contact_filter
 // `request_error`.
 contact_filter parse_contact_filter(site::query_reader& query);
 // Reads the form that adds a filter: `match` and `filter`. Returns false if it was not sent.
-bool add_submitted_filter(site::query_reader& query, site::audience_filter& to);
+bool add_submitted_filter(site::query_reader& query, site::audience_filter& filter);
 // "?audience=stuck&q=anna"
 std::string contact_filter_query(const contact_filter& filter);
 
 // The links to the usual filters, the filters that apply now, and the form that adds one.
 nlohmann::json contact_filters_json(const texts::localizer& tr, const contact_filter& filter,
-    const site::audience& chosen, const segment_counts& counts, std::vector<site::audience::part> choices);
+    const site::audience& selected, const segment_counts& counts, std::vector<site::audience::part> choices);
 
 } // namespace coursegate::web_gateway

@@ -34,15 +34,15 @@ nlohmann::json contact_activity_json(const page_translator& tr, const std::vecto
 {
     auto out = nlohmann::json::object();
     for (const auto& [kind, rows] : sections) {
-        nlohmann::json one{{"kind", kind.name}, {"section_title", tr.text(kind.title)}};
+        nlohmann::json item{{"kind", kind.name}, {"section_title", tr.text(kind.title)}};
         for (std::size_t i = 0; i < std::min(rows.size(), max_activity_rows); ++i)
-            (i < open_activity_rows ? one["rows"] : one["older"]["rows"])
+            (i < open_activity_rows ? item["rows"] : item["older"]["rows"])
                 .push_back(activity_row_json(tr, rows[i]));
         if (rows.size() > open_activity_rows) {
-            one["count"] = tr.number(std::ssize(rows));
-            one["older"]["is_cut"] = rows.size() > max_activity_rows;
+            item["count"] = tr.number(std::ssize(rows));
+            item["older"]["is_cut"] = rows.size() > max_activity_rows;
         }
-        out["sections"].push_back(std::move(one));
+        out["sections"].push_back(std::move(item));
     }
     std::string total;
     for (const auto& sum : total_paid(sections))
@@ -51,7 +51,7 @@ nlohmann::json contact_activity_json(const page_translator& tr, const std::vecto
     return out;
 }
 
-nlohmann::json contact_notes_json(const page_translator& tr, const staff_rights& may,
+nlohmann::json contact_notes_json(const page_translator& tr, const staff_rights& rights,
     const std::vector<contact_note>& notes, const std::vector<site::course_title>& courses)
 {
     nlohmann::json out{{"shows_notes", !notes.empty() || !courses.empty()}};
@@ -61,7 +61,7 @@ nlohmann::json contact_notes_json(const page_translator& tr, const staff_rights&
             {{"note_id", base::to_string(note.note_id)}, {"html", site::plain_text_to_html(note.text)},
                 {"writer", note.writer}, {"when", tr.format_time(note.written_at)},
                 {"course_title", is_only_course ? "" : note.course_title},
-                {"may_delete", may.can_edit(note.course_id)}});
+                {"may_delete", rights.can_edit(note.course_id)}});
     }
     if (!courses.empty())
         out["new_note"] = {

@@ -15,7 +15,7 @@ nlohmann::json contact_activity_json(
     const page_translator& tr, const std::vector<activity_section>& sections);
 
 // For the partial contact_notes. `courses` are those in which the reader may write a note.
-nlohmann::json contact_notes_json(const page_translator& tr, const staff_rights& may,
+nlohmann::json contact_notes_json(const page_translator& tr, const staff_rights& rights,
     const std::vector<contact_note>& notes, const std::vector<site::course_title>& courses);
 
 } // namespace coursegate::web_gateway

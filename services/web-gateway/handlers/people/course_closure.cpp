@@ -41,78 +41,80 @@ struct closure_input
     std::string message_to_student{};
 };
 
-void add_blocked_orders(nlohmann::json& data, const site::page_translator& tr, const closure_page_data& about)
+void add_blocked_orders(
+    nlohmann::json& data, const site::page_translator& tr, const closure_page_data& page_data)
 {
     auto orders = nlohmann::json::array();
-    for (const auto& section : about.activity)
+    for (const auto& section : page_data.activity)
         for (const auto& row : section.rows) {
             const auto id = row.path.substr(row.path.rfind('/') + 1);
-            if (!row.paid || std::ranges::count(about.paid_orders, id) == 0)
+            if (!row.paid || std::ranges::count(page_data.paid_orders, id) == 0)
                 continue;
             const base::money left{*row.paid, base::parse_currency(row.currency.value()).value()};
             orders.push_back({{"order_path", row.path}, {"number", row.number.value_or(0)},
                 {"order_title", row.title}, {"sum", base::format_money(left, tr.language())}});
         }
-    const auto hidden = static_cast<int>(about.paid_orders.size()) - static_cast<int>(orders.size());
+    const auto hidden = static_cast<int>(page_data.paid_orders.size()) - static_cast<int>(orders.size());
     if (hidden > 0)
         data["hidden_orders"] = tr.plural(
-            say("{n} paid order is visible only to staff who manage sales. Ask them about a refund."),
-            say("{n} paid orders are visible only to staff who manage sales. Ask them about a refund."),
+            msg("{n} paid order is visible only to staff who manage sales. Ask them about a refund."),
+            msg("{n} paid orders are visible only to staff who manage sales. Ask them about a refund."),
             hidden);
-    data["has_paid_orders"] = !about.paid_orders.empty();
+    data["has_paid_orders"] = !page_data.paid_orders.empty();
     data["orders"] = std::move(orders);
 }
 
 async::task<http::response> render_closure_page(
-    gateway& app, http::request& request, const visitor& who, const closure_input& refused)
+    gateway& app, http::request& request, const visitor& viewer, const closure_input& refused)
 {
     const auto id = path_uuid(request, "id");
     const auto course_id = path_id(request, "course_id");
-    const auto about = co_await app.db.snapshot([&](db::transaction& tx) {
+    const auto page_data = co_await app.db.snapshot([&](db::transaction& tx) {
         closure_page_data out;
-        out.facts = require_student_course(tx, staff_member_of(who), id, course_id);
-        out.student = full_name(require_student(tx, scope_of(staff_member_of(who)), id).user);
+        out.facts = require_student_course(tx, staff_member_of(viewer), id, course_id);
+        out.student = full_name(require_student(tx, scope_of(staff_member_of(viewer)), id).user);
         for (const auto other : list_courses_sharing_videos(tx, id, course_id))
-            if (rights_of(who).can_view(other))
+            if (rights_of(viewer).can_view(other))
                 out.sharing_courses.push_back(
                     {{"other_id", other}, {"other_title", require_course(tx, other, "course_id").name()}});
         out.paid_orders = list_paid_orders(tx, id, course_id);
         if (!out.paid_orders.empty())
-            out.activity = load_contact_activity(tx, who, id);
+            out.activity = load_contact_activity(tx, viewer, id);
         return out;
     });
-    const site::page_translator tr(app.pages, who);
-    const auto& closure = about.facts.closure;
+    const site::page_translator tr(app.pages, viewer);
+    const auto& closure = page_data.facts.closure;
     nlohmann::json data;
     data["heading"] =
-        tr.text(closure ? say("“{course}” is closed for {student}") : say("Close “{course}” for {student}?"),
-            {{"course", about.facts.course.name()}, {"student", about.student}});
-    data["student"] = about.student;
+        tr.text(closure ? msg("“{course}” is closed for {student}") : msg("Close “{course}” for {student}?"),
+            {{"course", page_data.facts.course.name()}, {"student", page_data.student}});
+    data["student"] = page_data.student;
     data["student_path"] = student_page_path(id);
     data["course_id"] = course_id;
     data["is_closed"] = closure.has_value();
     data["sentence"] =
-        courses::explain_closure(tr, about.facts.course, closure.value_or(courses::course_closure()))
+        courses::explain_closure(tr, page_data.facts.course, closure.value_or(courses::course_closure()))
             .sentence;
-    data["unlocked_lessons"] = tr.number(std::ranges::count_if(about.facts.lessons, [](const auto& lesson) {
-        return std::ranges::count(
-                   lesson.grants, courses::grant_state::confirmed, &courses::trail_grant::state) > 0;
-    }));
-    data["has_sharing_courses"] = !about.sharing_courses.empty();
-    data["sharing_courses"] = about.sharing_courses;
-    data["may_change"] = rights_of(who).can_edit(course_id);
+    data["unlocked_lessons"] =
+        tr.number(std::ranges::count_if(page_data.facts.lessons, [](const auto& lesson) {
+            return std::ranges::count(
+                       lesson.grants, courses::grant_state::confirmed, &courses::trail_grant::state) > 0;
+        }));
+    data["has_sharing_courses"] = !page_data.sharing_courses.empty();
+    data["sharing_courses"] = page_data.sharing_courses;
+    data["may_change"] = rights_of(viewer).can_edit(course_id);
     data["error"] = refused.error;
     data["reason"] = refused.reason;
     data["message_to_student"] = refused.message_to_student;
-    add_blocked_orders(data, tr, about);
+    add_blocked_orders(data, tr, page_data);
     co_return render_admin_page(
-        app, who, students_path, "course_closure", std::move(data), refused.error.empty() ? 200 : 422);
+        app, viewer, students_path, "course_closure", std::move(data), refused.error.empty() ? 200 : 422);
 }
 
 nlohmann::json load_closure_json(
-    db::transaction& tx, const staff_member& who, const base::uuid& id, std::int64_t course_id)
+    db::transaction& tx, const staff_member& staff, const base::uuid& id, std::int64_t course_id)
 {
-    const auto closure = require_student_course(tx, who, id, course_id).closure;
+    const auto closure = require_student_course(tx, staff, id, course_id).closure;
     nlohmann::json out{{"course_id", course_id}, {"is_closed", closure.has_value()}, {"closed_at", nullptr},
         {"message_to_student", nullptr}};
     if (closure) {
@@ -125,15 +127,15 @@ nlohmann::json load_closure_json(
 
 } // namespace
 
-async::task<http::response> course_closure_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> course_closure_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader(request).reject_unread_fields();
     const closure_input empty;
-    co_return co_await render_closure_page(app, request, who, empty);
+    co_return co_await render_closure_page(app, request, viewer, empty);
 }
 
 // One transaction. Sending the form a second time changes nothing.
-async::task<http::response> course_closure_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> course_closure_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     const auto course_id = path_id(request, "course_id");
@@ -144,16 +146,16 @@ async::task<http::response> course_closure_form(gateway& app, http::request& req
         sent.reason = submitted.text_or("reason", "");
         sent.message_to_student = submitted.text_or("message_to_student", "");
         reopens = site::validate_one_of(submitted.text("what"), "what", {"close", "reopen"}) == "reopen";
-        auto by = actor_with_reason(who, request, submitted);
+        auto by = actor_with_reason(viewer, request, submitted);
         by.message_to_student = note_for_student(submitted);
         submitted.reject_unread_fields();
         co_await app.db.transact([&](db::transaction& tx) {
-            (reopens ? reopen_course : close_course)(tx, staff_member_of(who), by, id, course_id);
+            (reopens ? reopen_course : close_course)(tx, staff_member_of(viewer), by, id, course_id);
         });
     };
-    sent.error = co_await catch_form_error_text(app.pages, who, work());
+    sent.error = co_await catch_form_error_text(app.pages, viewer, work());
     if (!sent.error.empty())
-        co_return co_await render_closure_page(app, request, who, sent);
+        co_return co_await render_closure_page(app, request, viewer, sent);
     // After closing, the page still offers the refunds.
     co_return http::response::redirect(
         student_page_path(id) + (reopens ? "?done=1" : "/courses/" + std::to_string(course_id) + "/closure"));
@@ -177,7 +179,7 @@ async::task<http::response> update_course_closure_route(gateway& app, api_call& 
     body_reader body(call.request);
     if (closes)
         call.by.message_to_student = body.note_for_student();
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         if (!closes) {

@@ -7,8 +7,8 @@
 namespace coursegate::web_gateway {
 
 // GET and POST /admin/students/{id}/courses/{course_id}/closure
-async::task<http::response> course_closure_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> course_closure_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> course_closure_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> course_closure_form(gateway& app, http::request& request, const visitor& viewer);
 
 // GET, PUT and DELETE /v1/users/{id}/courses/{course_id}/closure
 async::task<http::response> course_closure_route(gateway& app, api_call& call);

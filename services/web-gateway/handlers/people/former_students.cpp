@@ -26,10 +26,10 @@ std::vector<user_lesson> unlocked_lessons_of(
     const std::vector<former_student>& all, const std::optional<std::set<base::uuid>>& ids = {})
 {
     std::vector<user_lesson> out;
-    for (const auto& one : all)
-        if (!ids || ids->contains(one.user_id))
-            for (const auto lesson_id : one.lessons)
-                out.push_back({one.user_id, lesson_id});
+    for (const auto& student : all)
+        if (!ids || ids->contains(student.user_id))
+            for (const auto lesson_id : student.lessons)
+                out.push_back({student.user_id, lesson_id});
     return out;
 }
 
@@ -37,71 +37,72 @@ std::vector<user_lesson> unlocked_lessons_of(
 std::set<base::uuid> parse_user_ids(const std::string& list)
 {
     std::set<base::uuid> out;
-    for (std::size_t at = 0; at < list.size();) {
-        const auto end = std::min(list.find(',', at), list.size());
-        out.insert(validate_uuid(std::string_view(list).substr(at, end - at), "people"));
-        at = end + 1;
+    for (std::size_t start = 0; start < list.size();) {
+        const auto end = std::min(list.find(',', start), list.size());
+        out.insert(validate_uuid(std::string_view(list).substr(start, end - start), "people"));
+        start = end + 1;
     }
     return out;
 }
 
 } // namespace
 
-async::task<http::response> former_students_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> former_students_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     course course;
     nlohmann::json actions;
     const auto all = co_await app.db.snapshot([&](db::transaction& tx) {
         course = require_course(tx, id, "course");
-        actions = site::audience_actions(tx, who, "former", id);
+        actions = site::audience_actions(tx, viewer, "former", id);
         return list_former_students(tx, id);
     });
-    const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, course, "left", who);
+    const page_translator tr(app.pages, viewer);
+    auto data = course_header_json(app, course, "left", viewer);
     if (request.query.get("done"))
-        data["done"] = tr.text(say("Their videos are being locked."));
+        data["done"] = tr.text(msg("Their videos are being locked."));
     data["audience_actions"] = actions;
     data["from"] = unenrolled_page_path(id);
     data["none"] = all.empty();
     data["rows"] = nlohmann::json::array();
     std::string people;
-    for (const auto& one : all) {
-        people += (people.empty() ? "" : ",") + base::to_string(one.user_id);
-        data["rows"].push_back(
-            {{"path", student_page_path(one.user_id)}, {"student", name_or_email(one.name, one.email)},
-                {"email", display_email(one.email)}, {"left", tr.format_time(one.left_at)},
-                {"videos", tr.plural(say("{n} lesson"), say("{n} lessons"),
-                               static_cast<std::int64_t>(one.lessons.size()))}});
+    for (const auto& student : all) {
+        people += (people.empty() ? "" : ",") + base::to_string(student.user_id);
+        data["rows"].push_back({{"path", student_page_path(student.user_id)},
+            {"student", name_or_email(student.name, student.email)}, {"email", display_email(student.email)},
+            {"left", tr.format_time(student.left_at)},
+            {"videos", tr.plural(msg("{n} lesson"), msg("{n} lessons"),
+                           static_cast<std::int64_t>(student.lessons.size()))}});
     }
     data["people"] = people;
     data["more"] = all.size() == static_cast<std::size_t>(max_former_students);
     if (!all.empty()) {
         data["sentence"] = unenrolled_summary(tr, static_cast<int>(all.size()));
-        data["close"] = tr.plural(say("Lock {n} lesson"), say("Lock {n} lessons"),
+        data["close"] = tr.plural(msg("Lock {n} lesson"), msg("Lock {n} lessons"),
             static_cast<std::int64_t>(unlocked_lessons_of(all).size()));
     }
     data["once"] = base::to_string(base::new_uuid());
-    co_return render_admin_page(app, who, "/admin/courses", "unenrolled_students", std::move(data));
+    co_return render_admin_page(app, viewer, "/admin/courses", "unenrolled_students", std::move(data));
 }
 
 // It resets the lessons, so a student who enrols again gets them back. All requests are one transaction: a crash before COMMIT locks nothing. The form's idempotency key makes a repeat
 // harmless.
 async::task<http::response> revoke_former_students_form(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request, form::signed_in_limits);
-    const auto call = form_idempotency_key(who, request, submitted);
+    const auto call = form_idempotency_key(viewer, request, submitted);
     const auto people = parse_user_ids(submitted.text("people"));
-    const auto by = actor_with_reason(who, request, submitted);
+    const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, app.keys, call, [&] {
-            if (const auto what = unlocked_lessons_of(list_former_students(tx, id), people); !what.empty())
-                reset_to_rules(tx, by, id, what);
+            if (const auto lessons = unlocked_lessons_of(list_former_students(tx, id), people);
+                !lessons.empty())
+                reset_to_rules(tx, by, id, lessons);
             return stored_response{200, "{}"};
         });
     });
@@ -118,9 +119,9 @@ async::task<http::response> former_students_route(gateway& app, api_call& call)
     });
     nlohmann::json out;
     out["people"] = nlohmann::json::array();
-    for (const auto& one : all)
-        out["people"].push_back({{"user_id", base::to_string(one.user_id)}, {"email", one.email},
-            {"left_at", base::to_iso8601(one.left_at)}, {"lessons", one.lessons}});
+    for (const auto& student : all)
+        out["people"].push_back({{"user_id", base::to_string(student.user_id)}, {"email", student.email},
+            {"left_at", base::to_iso8601(student.left_at)}, {"lessons", student.lessons}});
     co_return http::response::json(200, out);
 }
 
@@ -131,17 +132,17 @@ async::task<http::response> revoke_former_students_route(gateway& app, api_call&
     std::optional<std::set<base::uuid>> people;
     if (const auto named = body.optional_texts("people")) {
         people.emplace();
-        for (const auto& one : *named)
-            people->insert(validate_uuid(one, "people"));
+        for (const auto& user_id : *named)
+            people->insert(validate_uuid(user_id, "people"));
     }
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_course(tx, id, "course_id");
-        const auto what = unlocked_lessons_of(list_former_students(tx, id), people);
-        if (!what.empty())
-            reset_to_rules(tx, call.by, id, what);
-        return json_response(202, {{"lessons", what.size()}});
+        const auto lessons = unlocked_lessons_of(list_former_students(tx, id), people);
+        if (!lessons.empty())
+            reset_to_rules(tx, call.by, id, lessons);
+        return json_response(202, {{"lessons", lessons.size()}});
     });
 }
 

@@ -8,9 +8,9 @@
 namespace coursegate::web_gateway {
 
 // GET and POST /admin/courses/{course_id}/former-students
-async::task<http::response> former_students_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> former_students_page(gateway& app, http::request& request, const visitor& viewer);
 async::task<http::response> revoke_former_students_form(
-    gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
 
 // ---- JSON API ----
 

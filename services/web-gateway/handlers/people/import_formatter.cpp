@@ -16,13 +16,13 @@ std::string_view state_label(import_state state)
 {
     switch (state) {
     case import_state::previewed:
-        return say("previewed, not imported");
+        return msg("previewed, not imported");
     case import_state::running:
-        return say("importing");
+        return msg("importing");
     case import_state::done:
         break;
     }
-    return say("import completed");
+    return msg("import completed");
 }
 
 } // namespace
@@ -34,15 +34,15 @@ std::string import_page_path(const base::uuid& id)
 
 std::string import_formatter::format_row_count(std::int64_t count) const
 {
-    return plural(say("{n} row"), say("{n} rows"), count);
+    return plural(msg("{n} row"), msg("{n} rows"), count);
 }
 
 std::string import_formatter::format_row_error(const row_error& error) const
 {
     if (error.column == "line")
-        return text(say("This row has more cells than there are columns. A cell may contain the delimiter."));
+        return text(msg("This row has more cells than there are columns. A cell may contain the delimiter."));
     if (error.reason == duplicate_in_file)
-        return text(say("{field}: duplicate of another row."),
+        return text(msg("{field}: duplicate of another row."),
             {{"field", field_label(pages_, language(), error.column)}});
     return error.detail.empty() ? form_error_text(pages_, language(), error.reason, error.column)
                                 : translate_error(pages_, language(), error.detail);
@@ -54,7 +54,7 @@ std::string import_formatter::format_row_note(const import_row& row) const
     if (row.outcome == import_outcome::refused)
         return format_row_error(first);
     if (first.column == "line")
-        return format_row_error(first) + " " + text(say("Only the email address is imported."));
+        return format_row_error(first) + " " + text(msg("Only the email address is imported."));
     std::istringstream fields(first.column);
     std::string labels;
     for (std::string field; std::getline(fields, field, ',');)
@@ -63,7 +63,7 @@ std::string import_formatter::format_row_note(const import_row& row) const
     first.column = first.column.substr(0, comma);
     const bool names_field =
         comma != std::string::npos && !first.detail.empty(); // the detail is about the first
-    return text(say("Left out: {fields}."), {{"fields", labels}}) + " " +
+    return text(msg("Left out: {fields}."), {{"fields", labels}}) + " " +
            (names_field ? field_label(pages_, language(), first.column) + ": " : "") +
            format_row_error(first);
 }
@@ -72,19 +72,19 @@ std::string import_formatter::format_outcome(const import_row& row) const
 {
     switch (row.outcome) {
     case import_outcome::new_:
-        return text(say("New student"));
+        return text(msg("New student"));
     case import_outcome::created:
-        return text(say("Account created"));
+        return text(msg("Account created"));
     case import_outcome::known:
-        return text(say("Existing account, no changes"));
+        return text(msg("Existing account, no changes"));
     case import_outcome::fills:
-        return text(say("Account will be updated"));
+        return text(msg("Account will be updated"));
     case import_outcome::filled:
-        return text(say("Missing details added"));
+        return text(msg("Missing details added"));
     case import_outcome::refused:
         break;
     }
-    return text(say("Row skipped"));
+    return text(msg("Row skipped"));
 }
 
 std::string import_formatter::format_table_error(const input::table_error& error) const
@@ -96,23 +96,23 @@ std::string import_formatter::format_stepik_status(std::optional<stepik_link_sta
 {
     switch (status.value_or(stepik_link_status::linked)) {
     case stepik_link_status::awaited:
-        return text(say("Searching Stepik by email."));
+        return text(msg("Searching Stepik by email."));
     case stepik_link_status::not_found:
         return text(
-            say("No student in your Stepik courses has this email address. Ask which address they use on "
+            msg("No student in your Stepik courses has this email address. Ask which address they use on "
                 "Stepik, or have them sign in with Stepik."));
     case stepik_link_status::unclear:
         return text(
-            say("Stepik found a student, but may have matched a similar address or a name. Confirm the "
+            msg("Stepik found a student, but may have matched a similar address or a name. Confirm the "
                 "match on the student page, or have the student sign in with Stepik."));
     case stepik_link_status::several:
         return text(
-            say("Several Stepik users match this email address. Select the right one on the student page."));
+            msg("Several Stepik users match this email address. Select the right one on the student page."));
     case stepik_link_status::linked_to_other_user:
-        return text(say("Their Stepik account is already linked to another account."));
+        return text(msg("Their Stepik account is already linked to another account."));
     case stepik_link_status::student_of_other_author:
         return text(
-            say("This student is also enrolled with another author. They can link Stepik by signing in "
+            msg("This student is also enrolled with another author. They can link Stepik by signing in "
                 "with it, or an admin can link it."));
     case stepik_link_status::linked:
         break;
@@ -123,17 +123,17 @@ std::string import_formatter::format_stepik_status(std::optional<stepik_link_sta
 std::string import_formatter::delimiter_name(const std::string& mark) const
 {
     if (mark.empty())
-        return text(say("none (single column)"));
-    return mark == ","    ? text(say("comma"))
-           : mark == ";"  ? text(say("semicolon"))
-           : mark == "\t" ? text(say("tab"))
+        return text(msg("none (single column)"));
+    return mark == ","    ? text(msg("comma"))
+           : mark == ";"  ? text(msg("semicolon"))
+           : mark == "\t" ? text(msg("tab"))
                           : mark;
 }
 
 nlohmann::json import_formatter::summary_json(const import_view& upload) const
 {
     return {{"path", import_page_path(upload.import_id)},
-        {"file", upload.file_name.empty() ? text(say("Pasted table")) : upload.file_name},
+        {"file", upload.file_name.empty() ? text(msg("Pasted table")) : upload.file_name},
         {"when", time_ago(upload.created_at)}, {"rows", format_row_count(upload.total)},
         {"state", text(state_label(upload.state))}};
 }

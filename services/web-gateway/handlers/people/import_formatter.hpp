@@ -17,8 +17,8 @@ std::string import_page_path(const base::uuid& id);
 
 struct import_formatter : localizer
 {
-    import_formatter(const pages& renderer, reader who)
-        : localizer(renderer.translations(), who), pages_(renderer)
+    import_formatter(const pages& renderer, reader viewer)
+        : localizer(renderer.translations(), viewer), pages_(renderer)
     {}
 
     std::string format_row_count(std::int64_t count) const;

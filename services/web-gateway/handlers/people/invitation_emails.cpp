@@ -17,24 +17,27 @@ namespace coursegate::web_gateway {
 namespace {
 
 // The email contains no sign-in token, because it may be read days later. The recipient signs in with this address.
-mail::queued_email build_invitation_email(const gateway& app, const due_invitation& due)
+mail::queued_email build_invitation_email(const gateway& app, const due_invitation& invitation)
 {
-    const values args{{"host", due.host}, {"course", due.course.empty() ? name_of_school() : due.course}};
-    const auto text = [&](std::string_view msgid) { return app.pages.text(due.language, msgid, args); };
+    const values args{{"host", invitation.host},
+        {"course", invitation.course.empty() ? name_of_school() : invitation.course}};
+    const auto text = [&](std::string_view msgid) {
+        return app.pages.text(invitation.language, msgid, args);
+    };
     mail::queued_email out;
     out.kind = invitation_email_kind;
-    out.to = due.email;
-    out.mailbox = input::normalize_mailbox(due.email);
+    out.to = invitation.email;
+    out.mailbox = input::normalize_mailbox(invitation.email);
     out.source = invitation_email_kind;
-    out.subject = text(
-        due.host.empty() ? say("You are invited to “{course}”") : say("{host} invited you to “{course}”"));
-    out.language = due.language;
+    out.subject = text(invitation.host.empty() ? msg("You are invited to “{course}”")
+                                               : msg("{host} invited you to “{course}”"));
+    out.language = invitation.language;
     const auto path = with_next_param(
-        "/login", due.is_guest ? slices::find_page_by_role(slices::page_role::invitations).path : "");
-    out.text = text(say("Your videos are ready. Open the link and sign in with this email address:")) + "\n" +
-               mail::link_paragraph(text(say("Sign in")), app.urls.site + path) + mail::footer_separator +
-               text(say("If you do not know the sender, delete this email or block them:")) + "\n" +
-               app.urls.site + "/block-sender?token=" + base::to_string(due.token) + "\n";
+        "/login", invitation.is_guest ? slices::find_page_by_role(slices::page_role::invitations).path : "");
+    out.text = text(msg("Your videos are ready. Open the link and sign in with this email address:")) + "\n" +
+               mail::link_paragraph(text(msg("Sign in")), app.urls.site + path) + mail::footer_separator +
+               text(msg("If you do not know the sender, delete this email or block them:")) + "\n" +
+               app.urls.site + "/block-sender?token=" + base::to_string(invitation.token) + "\n";
     return out;
 }
 

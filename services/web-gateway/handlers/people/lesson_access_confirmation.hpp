@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 
 // Shows the confirmation page; its form sends the same request, marked as confirmed. Throws `request_error`:
 // user_not_found, course_not_found, lesson_not_found.
-async::task<http::response> confirm_lesson_access_page(gateway& app, const visitor& who, const base::uuid& id,
-    const lesson_access_input& params, const actor& by);
+async::task<http::response> confirm_lesson_access_page(gateway& app, const visitor& viewer,
+    const base::uuid& id, const lesson_access_input& params, const actor& by);
 
 } // namespace coursegate::web_gateway

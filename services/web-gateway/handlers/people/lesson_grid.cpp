@@ -20,7 +20,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 using site::page_translator;
-using texts::say;
+using texts::msg;
 
 // The appearance of a grid cell; `name` selects its CSS style.
 struct cell_style
@@ -28,23 +28,23 @@ struct cell_style
     std::string_view name;
     std::string_view label;
 };
-constexpr cell_style watched_cell{"watched", say("watched to the end")};
-constexpr cell_style unlocked_cell{"open", say("unlocked")};
-constexpr cell_style unlocking_cell{"moving", say("unlocking")};
-constexpr cell_style revoked_cell{"shut", say("locked manually")};
-constexpr cell_style started_cell{"begun", say("started, not passed")};
-constexpr cell_style passed_cell{"locked", say("passed, video unavailable")}; // the legend has it as locked
-constexpr cell_style locked_cell{"locked", say("locked")};
+constexpr cell_style watched_cell{"watched", msg("watched to the end")};
+constexpr cell_style unlocked_cell{"open", msg("unlocked")};
+constexpr cell_style unlocking_cell{"moving", msg("unlocking")};
+constexpr cell_style revoked_cell{"shut", msg("locked manually")};
+constexpr cell_style started_cell{"begun", msg("started, not passed")};
+constexpr cell_style passed_cell{"locked", msg("passed, video unavailable")}; // the legend has it as locked
+constexpr cell_style locked_cell{"locked", msg("locked")};
 constexpr std::array cell_styles{watched_cell, unlocked_cell, unlocking_cell, started_cell, revoked_cell,
     locked_cell}; // in the order of the legend
 
 const cell_style& cell_style_of(const visible_lesson& lesson)
 {
-    if (lesson.seen == display_state::open)
+    if (lesson.state == display_state::open)
         return make_video_view(lesson.trail, true).is_watched ? watched_cell : unlocked_cell;
-    if (lesson.seen == display_state::unlocking)
+    if (lesson.state == display_state::unlocking)
         return unlocking_cell;
-    if (lesson.at == stage::revoked)
+    if (lesson.stage == stage::revoked)
         return revoked_cell;
     if (lesson.trail.progress && lesson.trail.progress->passed)
         return passed_cell;
@@ -61,17 +61,17 @@ public:
     {
         if (trail.lesson.gradable_steps > 0)
             add_line(
-                say("Solved on Stepik"), format_fraction(progress ? progress->steps_passed : 0,
+                msg("Solved on Stepik"), format_fraction(progress ? progress->steps_passed : 0,
                                              progress ? progress->steps_total : trail.lesson.gradable_steps));
         if (progress && progress->passed && progress->latest_passed_at)
-            add_line(say("Lesson passed"), tr_.format_time(*progress->latest_passed_at));
+            add_line(msg("Lesson passed"), tr_.format_time(*progress->latest_passed_at));
         add_grants(trail);
         const auto seconds = std::accumulate(trail.media.begin(), trail.media.end(), 0,
             [](int sum, const media_part& video) { return sum + video.seconds.value_or(0); });
         if (!trail.watching.empty()) {
             const auto video = make_video_view(trail, true);
-            add_line(say("Time watched"),
-                video.is_watched ? tr_.text(say("in full"))
+            add_line(msg("Time watched"),
+                video.is_watched ? tr_.text(msg("in full"))
                 : seconds > 0    ? format_video_time(video.position) + " / " + format_video_time(seconds)
                                  : format_video_time(video.position));
         }
@@ -79,18 +79,18 @@ public:
     }
 
 private:
-    void add_line(std::string_view what, std::string is)
+    void add_line(std::string_view label, std::string value)
     {
-        nlohmann::json one;
-        one["what"] = tr_.text(what);
-        one["is"] = std::move(is);
-        out_.push_back(std::move(one));
+        nlohmann::json line;
+        line["what"] = tr_.text(label);
+        line["is"] = std::move(value);
+        out_.push_back(std::move(line));
     }
 
     std::string format_fraction(int passed, int total) const
     {
         return tr_.text(
-            say("{passed} of {total}"), {{"passed", tr_.number(passed)}, {"total", tr_.number(total)}});
+            msg("{passed} of {total}"), {{"passed", tr_.number(passed)}, {"total", tr_.number(total)}});
     }
 
     void add_grants(const access_trail& trail)
@@ -105,9 +105,9 @@ private:
                 refused = *grant.provider_reason;
         }
         if (opened)
-            add_line(say("Video unlocked on"), tr_.format_time(*opened));
+            add_line(msg("Video unlocked on"), tr_.format_time(*opened));
         if (!refused.empty())
-            add_line(say("Reason"), translate(tr_, faults::describe_boomstream_error(refused)));
+            add_line(msg("Reason"), translate(tr_, faults::describe_boomstream_error(refused)));
     }
 
     const page_translator& tr_;
@@ -133,7 +133,7 @@ std::string manual_decision_reason(
     if (decision == decisions.end())
         return {};
     return courses::describe_access_change(
-        tr, decision->second.open, audit_actor_label(tr, decision->second.by), decision->second.because);
+        tr, decision->second.open, audit_actor_label(tr, decision->second.by), decision->second.reason);
 }
 
 } // namespace
@@ -147,7 +147,7 @@ std::optional<selected_lesson> load_selected_lesson(const student_snapshot& snap
             continue;
         for_each_lesson(snapshot, enrolled_course, [&](const visible_lesson& lesson) {
             if (!out &&
-                (lesson_id ? lesson.trail.lesson.id == *lesson_id : lesson.seen != display_state::open))
+                (lesson_id ? lesson.trail.lesson.id == *lesson_id : lesson.state != display_state::open))
                 out =
                     selected_lesson{enrolled_course.course.id, lesson.trail.lesson.id, lesson.trail.progress};
         });
@@ -168,44 +168,45 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
     out["lessons"] = nlohmann::json::array();
     std::int64_t module = 0;
     courses::progress_count progress;
-    std::array<bool, cell_styles.size()> seen{};
+    std::array<bool, cell_styles.size()> is_style_used{};
     for_each_lesson(snapshot, enrolled_course, [&](const visible_lesson& lesson) {
-        const auto& about = lesson.trail.lesson;
-        if (out["modules"].empty() || about.module_id != module) {
-            module = about.module_id;
-            out["modules"].push_back({{"module_id", module}, {"module_title", about.module_title}});
+        const auto& details = lesson.trail.lesson;
+        if (out["modules"].empty() || details.module_id != module) {
+            module = details.module_id;
+            out["modules"].push_back({{"module_id", module}, {"module_title", details.module_title}});
         }
         progress.add(lesson);
         const auto& kind = cell_style_of(lesson);
         for (std::size_t i = 0; i < cell_styles.size(); ++i)
-            seen[i] = seen[i] || cell_styles[i].name == kind.name;
+            is_style_used[i] = is_style_used[i] || cell_styles[i].name == kind.name;
         const auto word = tr.text(kind.label);
         const bool is_explained = explained && explained->course_id == enrolled_course.course.id &&
-                                  explained->lesson_id == about.id;
-        auto& in = out["modules"].back();
+                                  explained->lesson_id == details.id;
+        auto& module_data = out["modules"].back();
         nlohmann::json square;
-        square["lesson_id"] = about.id;
-        square["lesson"] = about.name();
+        square["lesson_id"] = details.id;
+        square["lesson"] = details.name();
         square["kind"] = kind.name;
         square["kind_word"] = word;
         square["chosen"] = is_explained;
         out["lessons"].push_back(square);
-        in["squares"].push_back(std::move(square));
+        module_data["squares"].push_back(std::move(square));
         if (!is_explained)
             return;
-        auto& panel = in["panel"];
-        panel["lesson_id"] = about.id;
-        panel["lesson"] = about.name();
+        auto& panel = module_data["panel"];
+        panel["lesson_id"] = details.id;
+        panel["lesson"] = details.name();
         panel["kind"] = kind.name;
         panel["kind_word"] = word;
-        panel["sentence"] = explain_access_to_staff(tr, lesson.trail, lesson.at);
+        panel["sentence"] = explain_access_to_staff(tr, lesson.trail, lesson.stage);
         panel["by_hand"] = manual_decision_reason(tr, decisions, lesson.trail);
         panel["facts"] = lesson_details_builder(tr).build(lesson.trail, explained->progress);
-        panel["missing"] = unsolved_steps_json(about.id, explained->progress);
+        panel["missing"] = unsolved_steps_json(details.id, explained->progress);
         panel["any_missing"] = !panel["missing"].empty();
-        panel["is_closed"] = lesson.seen == display_state::locked && lesson.at != stage::video_unavailable;
-        panel["can_reset"] = lesson.trail.decision || lesson.at == stage::revoked ||
-                             lesson.trail.current_verdict.basis == courses::reason::stays_open;
+        panel["is_closed"] =
+            lesson.state == display_state::locked && lesson.stage != stage::video_unavailable;
+        panel["can_reset"] = lesson.trail.decision || lesson.stage == stage::revoked ||
+                             lesson.trail.verdict.basis == courses::reason::stays_open;
     });
     if (progress.passable > 0)
         out["pace"] = {{"passed", progress.passed}, {"lessons", progress.passable},
@@ -214,7 +215,7 @@ nlohmann::json lesson_grid_json(const page_translator& tr, const student_snapsho
         out["seen"] = format_last_seen(tr, enrolled_course.enrollment->last_viewed);
     out["legend"] = nlohmann::json::array();
     for (std::size_t i = 0; i < cell_styles.size(); ++i)
-        if (seen[i])
+        if (is_style_used[i])
             out["legend"].push_back(
                 {{"kind", cell_styles[i].name}, {"kind_word", tr.text(cell_styles[i].label)}});
     return out;

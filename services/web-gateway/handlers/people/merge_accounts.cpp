@@ -20,24 +20,25 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Finds the other account by ID, email or Stepik ID. An account that `who` may not see counts as not found.
-base::uuid find_account_to_merge(db::transaction& tx, const staff_member& who, const std::string& named)
+// Finds the other account by ID, email or Stepik ID. An account that `staff` may not see counts as not found.
+base::uuid find_account_to_merge(
+    db::transaction& tx, const staff_member& staff, const std::string& identifier)
 {
     const auto digits = [](char c) { return c >= '0' && c <= '9'; };
-    if (named.empty() || !std::all_of(named.begin(), named.end(), digits))
-        return require_student(tx, scope_of(who), named, "from").id;
-    const auto found = find_user_by_stepik_id(tx, validate_number(named, "from", 1, INT64_MAX));
-    if (!found || !find_student_in_scope(tx, scope_of(who), found->id))
+    if (identifier.empty() || !std::all_of(identifier.begin(), identifier.end(), digits))
+        return require_student(tx, scope_of(staff), identifier, "from").id;
+    const auto found = find_user_by_stepik_id(tx, validate_number(identifier, "from", 1, INT64_MAX));
+    if (!found || !find_student_in_scope(tx, scope_of(staff), found->id))
         throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "from");
     return found->id;
 }
 
 base::uuid authorize_merge(
-    db::transaction& tx, const staff_member& who, const base::uuid& target, const std::string& named)
+    db::transaction& tx, const staff_member& staff, const base::uuid& target, const std::string& identifier)
 {
-    const auto source = find_account_to_merge(tx, who, named);
-    authorize_restore_access(tx, who, target);
-    if (!may_restore_access(tx, who, source))
+    const auto source = find_account_to_merge(tx, staff, identifier);
+    authorize_restore_access(tx, staff, target);
+    if (!may_restore_access(tx, staff, source))
         throw request_error(error_kind::forbidden, slug::forbidden,
             "The other user has a staff role, has courses from other authors, or is not your student. Only "
             "an admin can do this, on the website.",
@@ -45,22 +46,22 @@ base::uuid authorize_merge(
     return source;
 }
 
-std::string_view field_label(const std::string& belonging)
+std::string_view field_label(const std::string& field)
 {
-    if (belonging == "email")
-        return say("Email");
-    if (belonging == "phone")
-        return say("Phone");
-    if (belonging == "password")
-        return say("Password");
-    return belonging == "stepik" ? "Stepik" : belonging == "telegram" ? "Telegram" : "Google";
+    if (field == "email")
+        return msg("Email");
+    if (field == "phone")
+        return msg("Phone");
+    if (field == "password")
+        return msg("Password");
+    return field == "stepik" ? "Stepik" : field == "telegram" ? "Telegram" : "Google";
 }
 
 // Names of providers are the same in every language.
-std::string format_field_list(const page_translator& tr, const std::vector<std::string>& belongings)
+std::string format_field_list(const page_translator& tr, const std::vector<std::string>& fields)
 {
     std::string out;
-    for (const auto& b : belongings) {
+    for (const auto& b : fields) {
         const bool is_name = b == "stepik" || b == "telegram" || b == "google";
         out += (out.empty() ? "" : ", ") + (is_name ? std::string(field_label(b)) : tr.text(field_label(b)));
     }
@@ -68,17 +69,17 @@ std::string format_field_list(const page_translator& tr, const std::vector<std::
 }
 
 // The page's error if the other account does not exist or can't be merged. Uses the error's own message if it has one.
-std::string merge_error_message(const gateway& app, const visitor& who, const request_error& error)
+std::string merge_error_message(const gateway& app, const visitor& viewer, const request_error& error)
 {
     if (!error.user_message().text.empty())
-        return site::translate_error(app.pages, who.language, error.user_message());
+        return site::translate_error(app.pages, viewer.language, error.user_message());
     if (error.kind() == error_kind::not_found)
-        return app.pages.text(who.language, say("Account not found among your students."));
+        return app.pages.text(viewer.language, msg("Account not found among your students."));
     if (error.slug() == slug::forbidden)
-        return app.pages.text(who.language,
-            say("Only an admin can merge accounts that have a staff role or courses from several authors. "
+        return app.pages.text(viewer.language,
+            msg("Only an admin can merge accounts that have a staff role or courses from several authors. "
                 "The account with the role is kept."));
-    return app.pages.text(who.language, say("This is the same account, or the account does not exist."));
+    return app.pages.text(viewer.language, msg("This is the same account, or the account does not exist."));
 }
 
 // Empty for 0, so that the page shows no line for it.
@@ -109,7 +110,7 @@ nlohmann::json merge_preview(const page_translator& tr, const merge_plan& plan)
     return data;
 }
 
-async::task<http::response> merge_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> merge_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     query_reader query(request);
@@ -120,39 +121,40 @@ async::task<http::response> merge_page(gateway& app, http::request& request, con
     data["path"] = student_page_path(id);
     try {
         co_await app.db.transact([&](db::transaction& tx) {
-            const auto source = authorize_merge(tx, staff_member_of(who), id, from);
-            plan = plan_merge(tx, id, source, authority_of(staff_member_of(who).rights));
+            const auto source = authorize_merge(tx, staff_member_of(viewer), id, from);
+            plan = plan_merge(tx, id, source, authority_of(staff_member_of(viewer).rights));
         });
     }
     catch (const request_error& error) {
         if (error.field() == "id") // about the student whose page this is
             throw;
-        data["error"] = merge_error_message(app, who, error);
+        data["error"] = merge_error_message(app, viewer, error);
     }
     const bool is_wrong = data.contains("error");
     if (!is_wrong) {
-        const page_translator tr(app.pages, who);
+        const page_translator tr(app.pages, viewer);
         data["id"] = base::to_string(id);
         data.update(merge_preview(tr, plan));
         data["once"] = base::to_string(base::new_uuid());
     }
-    co_return render_admin_page(app, who, "/admin/students", "merge", std::move(data), is_wrong ? 422 : 200);
+    co_return render_admin_page(
+        app, viewer, "/admin/students", "merge", std::move(data), is_wrong ? 422 : 200);
 }
 
 // One transaction, including the requests to other daemons. If a crash follows COMMIT, sending the form again
 // finds the merge done.
-async::task<http::response> merge_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> merge_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     auto submitted = submitted_form(request);
-    const auto sent = form_idempotency_key(who, request, submitted);
+    const auto sent = form_idempotency_key(viewer, request, submitted);
     const auto from = submitted.text("from");
-    const auto by = actor_with_reason(who, request, submitted);
+    const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, app.keys, sent, [&] {
-            const auto source = authorize_merge(tx, staff_member_of(who), id, from);
-            merge_accounts(tx, by, id, source, authority_of(staff_member_of(who).rights));
+            const auto source = authorize_merge(tx, staff_member_of(viewer), id, from);
+            merge_accounts(tx, by, id, source, authority_of(staff_member_of(viewer).rights));
             return stored_response{200, "{}"};
         });
     });
@@ -165,7 +167,7 @@ async::task<http::response> merge_route(gateway& app, api_call& call)
     body_reader body(call.request);
     const auto from = body.text("from");
     const bool is_dry = body.flag("dry_run");
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         const auto source = authorize_merge(tx, call.staff, id, from);

@@ -15,9 +15,9 @@ namespace coursegate::web_gateway {
 nlohmann::json merge_preview(const page_translator& tr, const merge_plan& plan);
 
 // GET /admin/students/{id}/merge?from=…: what would happen; changes nothing.
-async::task<http::response> merge_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> merge_page(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/students/{id}/merge
-async::task<http::response> merge_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> merge_form(gateway& app, http::request& request, const visitor& viewer);
 
 // POST /v1/users/{id}/merge
 async::task<http::response> merge_route(gateway& app, api_call& call);

@@ -16,36 +16,36 @@ namespace coursegate::web_gateway {
 
 // One transaction stores the link, its audit row, the student's notification and the encrypted response, so sending
 // the form twice shows the same link.
-async::task<http::response> restore_access_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> restore_access_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
-    const auto sent = form_idempotency_key(who, request, f);
+    const auto sent = form_idempotency_key(viewer, request, f);
     f.reject_unread_fields();
     const auto token = generate_token();
-    const auto by = who.as_actor(request);
-    const auto made = nlohmann::json::parse((co_await app.db.transact([&](db::transaction& tx) {
-        authorize_restore_access(tx, staff_member_of(who), id);
+    const auto by = viewer.as_actor(request);
+    const auto issued = nlohmann::json::parse((co_await app.db.transact([&](db::transaction& tx) {
+        authorize_restore_access(tx, staff_member_of(viewer), id);
         return run_idempotent(
             tx, app.keys, sent, [&] { return issue_recovery_link(tx, app, by, id, token); });
     })).body);
     nlohmann::json data;
-    data["link"] = made.at(made.at("url").is_null() ? "path" : "url");
+    data["link"] = issued.at(issued.at("url").is_null() ? "path" : "url");
     data["path"] = student_page_path(id);
-    co_return render_admin_page(app, who, "/admin/students", "sign_in_link_created", std::move(data));
+    co_return render_admin_page(app, viewer, "/admin/students", "sign_in_link_created", std::move(data));
 }
 
 // A crash before COMMIT ends no session. After COMMIT, sending the form again finds nothing more to end.
-async::task<http::response> sign_out_user_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> sign_out_user_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    if (!rights_of(who).changes_all)
-        co_return app.pages.error_page(403, reader_of(who));
+    if (!rights_of(viewer).changes_all)
+        co_return app.pages.error_page(403, reader_of(viewer));
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
-    const auto by = actor_with_reason(who, request, f);
+    const auto by = actor_with_reason(viewer, request, f);
     f.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
-        require_student(tx, scope_of(staff_member_of(who)), id);
+        require_student(tx, scope_of(staff_member_of(viewer)), id);
         return end_all_sessions(tx, by, id);
     });
     co_return http::response::redirect(student_page_path(id) + "?done=1");

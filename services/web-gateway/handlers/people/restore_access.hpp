@@ -7,8 +7,8 @@
 namespace coursegate::web_gateway {
 
 // POST /admin/students/{id}/sign-in-link
-async::task<http::response> restore_access_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> restore_access_form(gateway& app, http::request& request, const visitor& viewer);
 // POST /admin/students/{id}/sign-out
-async::task<http::response> sign_out_user_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> sign_out_user_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

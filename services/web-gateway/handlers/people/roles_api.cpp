@@ -47,7 +47,7 @@ async::task<http::response> assign_role_route(gateway& app, api_call& call)
     body_reader body(call.request);
     const auto name = body.text("role");
     const auto course_id = body.optional_integer("course_id");
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     const auto role = parse_role_assignment(name, course_id);
 
@@ -64,7 +64,7 @@ async::task<http::response> remove_role_route(gateway& app, api_call& call)
     const auto course_id = query.id("course_id");
     query.reject_unread_fields();
     body_reader body(call.request);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     const auto role = parse_role_assignment(name, course_id);
 

@@ -17,31 +17,31 @@ namespace {
 
 // A manual grant outweighs neither a closure nor the end of access, so it would report an effect that it cannot have.
 void require_access(db::transaction& tx, const base::uuid& user_id, const course& course,
-    const std::vector<user_lesson>& what)
+    const std::vector<user_lesson>& lessons)
 {
     courses::student_course student;
     student.course = course;
     auto facts = courses::load_student_facts(tx, user_id, false);
     if (const auto found =
-            std::ranges::find(facts->courses, course.id, [](const auto& one) { return one.course.id; });
+            std::ranges::find(facts->courses, course.id, [](const auto& entry) { return entry.course.id; });
         found != facts->courses.end())
         student = std::move(*found);
     if (student.closure)
         throw site::validation_error(
-            "course", texts::say("The course is closed for this student. Reopen it first."));
+            "course", texts::msg("The course is closed for this student. Reopen it first."));
     const auto now = base::now();
-    for (const auto& one : what)
+    for (const auto& target : lessons)
         if (const auto end =
-                end_of_access(student.course, student.own_end, student.entitlements, one.lesson_id, now);
+                end_of_access(student.course, student.own_end, student.entitlements, target.lesson_id, now);
             end && *end <= now)
             throw site::validation_error("course",
-                texts::say(
+                texts::msg(
                     "The student’s access has ended. Set a later date under “Access expiry for this student” first."));
 }
 
-void reject_api_key_for_staff(const staff_member& who, const student_record& found)
+void reject_api_key_for_staff(const staff_member& staff, const student_record& found)
 {
-    if (!who.may_grant_sign_in(found.is_staff))
+    if (!staff.may_grant_sign_in(found.is_staff))
         throw request_error(error_kind::forbidden, slug::forbidden,
             "This user has a staff role. Their sign-in methods can only be changed on the website, not with "
             "an API key.",
@@ -50,55 +50,55 @@ void reject_api_key_for_staff(const staff_member& who, const student_record& fou
 
 } // namespace
 
-void authorize_code_reset(db::transaction& tx, const staff_member& who, const base::uuid& id)
+void authorize_code_reset(db::transaction& tx, const staff_member& staff, const base::uuid& id)
 {
-    authorize_account_edit(tx, who, id);
-    reject_api_key_for_staff(who, require_student(tx, scope_of(who), id));
+    authorize_account_edit(tx, staff, id);
+    reject_api_key_for_staff(staff, require_student(tx, scope_of(staff), id));
 }
 
 void authorize_account_edit(
-    db::transaction& tx, const staff_member& who, const base::uuid& id, const user_changes& changes)
+    db::transaction& tx, const staff_member& staff, const base::uuid& id, const user_changes& changes)
 {
     lock_user_row(
         tx, id); // a concurrent ownership verification is either visible here or runs after the change
-    const auto found = require_student(tx, scope_of(who), id);
-    if (!who.may_change_account(found.is_staff, found.created_by))
+    const auto found = require_student(tx, scope_of(staff), id);
+    if (!staff.may_change_account(found.is_staff, found.created_by))
         throw request_error(
             error_kind::forbidden, slug::forbidden, "You can only edit accounts that you created.", "id");
     if (changes.changes_sign_in_methods(found.user))
-        reject_api_key_for_staff(who, found);
+        reject_api_key_for_staff(staff, found);
     // Only its owner can prove a Telegram account; authors send an invitation for that.
     if (changes.telegram_id && *changes.telegram_id && *changes.telegram_id != found.user.telegram_id &&
-        !who.rights.changes_all)
+        !staff.rights.changes_all)
         throw request_error(error_kind::forbidden, slug::forbidden,
             "Only its owner can link a Telegram account. Invite the student to the bot.", "id");
     if (changes.changes_sign_in_methods(found.user) &&
-        !who.may_edit_sign_in_methods(found.is_staff, found.created_by, found.has_signed_in))
+        !staff.may_edit_sign_in_methods(found.is_staff, found.created_by, found.has_signed_in))
         throw request_error(error_kind::forbidden, slug::forbidden,
             "This user has already signed in. Only they can change their email address and linked accounts.",
             "id");
 }
 
-void authorize_sign_in_change(db::transaction& tx, const staff_member& who, const base::uuid& id)
+void authorize_sign_in_change(db::transaction& tx, const staff_member& staff, const base::uuid& id)
 {
-    const auto found = require_student(tx, scope_of(who), id);
-    if (!who.may_edit_sign_in_methods(found.is_staff, found.created_by, found.has_signed_in))
+    const auto found = require_student(tx, scope_of(staff), id);
+    if (!staff.may_edit_sign_in_methods(found.is_staff, found.created_by, found.has_signed_in))
         throw request_error(error_kind::forbidden, slug::forbidden,
             "Only this user can link external accounts: they have already signed in, or you did not create "
             "the account.",
             "id");
 }
 
-bool may_restore_access(db::transaction& tx, const staff_member& who, const base::uuid& id)
+bool may_restore_access(db::transaction& tx, const staff_member& staff, const base::uuid& id)
 {
-    const auto found = require_student(tx, scope_of(who), id);
+    const auto found = require_student(tx, scope_of(staff), id);
     const bool is_own = found.is_own && !found.is_unconfirmed_match;
-    return who.may_restore_access(found.is_staff, is_own, has_multiple_authors(tx, scope_of(who), id));
+    return staff.may_restore_access(found.is_staff, is_own, has_multiple_authors(tx, scope_of(staff), id));
 }
 
-void authorize_restore_access(db::transaction& tx, const staff_member& who, const base::uuid& id)
+void authorize_restore_access(db::transaction& tx, const staff_member& staff, const base::uuid& id)
 {
-    if (!may_restore_access(tx, who, id))
+    if (!may_restore_access(tx, staff, id))
         throw request_error(error_kind::forbidden, slug::forbidden,
             "This user has a staff role, has courses from other authors, or is not your student. Only an "
             "admin can do this, on the website.",
@@ -109,20 +109,20 @@ requested_lessons request_lesson_access(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const lesson_access_input& params)
 {
     const auto course = require_course(tx, params.course_id, "course");
-    std::vector<user_lesson> what;
+    std::vector<user_lesson> lessons;
     for (const auto& l : load_course_lessons(tx, course.id))
         if (params.all ? !l.is_removed : params.lessons.contains(l.id))
-            what.push_back({user_id, l.id});
-    if (what.empty() || (!params.all && what.size() != params.lessons.size()))
+            lessons.push_back({user_id, l.id});
+    if (lessons.empty() || (!params.all && lessons.size() != params.lessons.size()))
         throw request_error(error_kind::not_found, slug::lesson_not_found,
             "This lesson was not found in the course.", "lessons");
     if (params.unlocks)
-        require_access(tx, user_id, course, what);
-    const auto made = create_access_batch(tx, by, params.unlocks, course.id, what);
+        require_access(tx, user_id, course, lessons);
+    const auto batch = create_access_batch(tx, by, params.unlocks, course.id, lessons);
     requested_lessons out;
-    out.batch_id = made.batch_id;
-    for (std::size_t i = 0; i < what.size(); ++i)
-        out.requests.emplace(what[i].lesson_id, made.requests[i]);
+    out.batch_id = batch.batch_id;
+    for (std::size_t i = 0; i < lessons.size(); ++i)
+        out.requests.emplace(lessons[i].lesson_id, batch.requests[i]);
     return out;
 }
 

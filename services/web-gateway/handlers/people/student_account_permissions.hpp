@@ -17,22 +17,22 @@
 
 namespace coursegate::web_gateway {
 
-// Throws `request_error` naming "id": user_not_found for a person that `who` may not see, or forbidden. It is also
+// Throws `request_error` naming "id": user_not_found for a person that `staff` may not see, or forbidden. It is also
 // forbidden if `changes` changes the sign-in methods of a person who has signed in.
 void authorize_account_edit(
-    db::transaction& tx, const staff_member& who, const base::uuid& id, const user_changes& changes = {});
+    db::transaction& tx, const staff_member& staff, const base::uuid& id, const user_changes& changes = {});
 
 // The same check for making a new code, which the response reveals.
-void authorize_code_reset(db::transaction& tx, const staff_member& who, const base::uuid& id);
+void authorize_code_reset(db::transaction& tx, const staff_member& staff, const base::uuid& id);
 
 // The same check for giving a person a sign-in method: an email or an external account.
-void authorize_sign_in_change(db::transaction& tx, const staff_member& who, const base::uuid& id);
+void authorize_sign_in_change(db::transaction& tx, const staff_member& staff, const base::uuid& id);
 
 // The same check for a sign-in link, and for a merge. Staff may do this for their own students, no matter who
 // created the account and whether or not it was used. For students of several authors, and for people with a
 // role, only an admin may.
-bool may_restore_access(db::transaction& tx, const staff_member& who, const base::uuid& id);
-void authorize_restore_access(db::transaction& tx, const staff_member& who, const base::uuid& id);
+bool may_restore_access(db::transaction& tx, const staff_member& staff, const base::uuid& id);
+void authorize_restore_access(db::transaction& tx, const staff_member& staff, const base::uuid& id);
 
 // Lessons of one course that are to be unlocked or locked manually.
 struct lesson_access_input

@@ -43,16 +43,16 @@ std::map<entitlement_group, int> entitlements_past_expiry(const courses::student
     return out;
 }
 
-std::string describe_entitlement(const site::page_translator& tr, const entitlement_group& held, int lessons)
+std::string describe_entitlement(const site::page_translator& tr, const entitlement_group& group, int lessons)
 {
-    auto what = held.is_whole_course ? tr.text(say("Entire course"))
-                                     : tr.plural(say("{n} lesson"), say("{n} lessons"), lessons);
-    if (!held.cause.empty())
-        what += " (" + tr.text(held.cause) + ")";
-    return held.until
-               ? tr.text(say("{what}: available until {date}, regardless of this setting."),
-                     {{"what", what}, {"date", tr.format_last_day(*held.until)}})
-               : tr.text(say("{what}: remains available, regardless of this setting."), {{"what", what}});
+    auto subject = group.is_whole_course ? tr.text(msg("Entire course"))
+                                         : tr.plural(msg("{n} lesson"), msg("{n} lessons"), lessons);
+    if (!group.cause.empty())
+        subject += " (" + tr.text(group.cause) + ")";
+    return group.until
+               ? tr.text(msg("{what}: available until {date}, regardless of this setting."),
+                     {{"what", subject}, {"date", tr.format_last_day(*group.until)}})
+               : tr.text(msg("{what}: remains available, regardless of this setting."), {{"what", subject}});
 }
 
 // Purchases and gifts keep their own dates.
@@ -65,10 +65,10 @@ std::int64_t count_expiring_lessons(const courses::student_course& enrolled_cour
     });
 }
 
-std::string format_expiry_date(const courses::student_course& enrolled_course, const reader& who)
+std::string format_expiry_date(const courses::student_course& enrolled_course, const reader& viewer)
 {
     return enrolled_course.own_end
-               ? site::format_iso_date(texts::within_last_day(*enrolled_course.own_end), who)
+               ? site::format_iso_date(texts::within_last_day(*enrolled_course.own_end), viewer)
                : std::string();
 }
 
@@ -99,8 +99,8 @@ nlohmann::json student_expiry_json(const site::page_translator& tr,
                             ? tr.format_last_day(*enrolled_course.course.access_until)
                             : std::string();
     out["own_expiry_text"] = tr.text(entitlements_past_expiry(enrolled_course).empty()
-                                         ? say("access until {date}")
-                                         : say("access until {date}, except purchases and gifts"),
+                                         ? msg("access until {date}")
+                                         : msg("access until {date}, except purchases and gifts"),
         {{"date", out["own_end"].get<std::string>()}});
     out["expiring_lessons"] = tr.number(count_expiring_lessons(enrolled_course));
     out["outlasting"] = nlohmann::json::array();
@@ -110,7 +110,7 @@ nlohmann::json student_expiry_json(const site::page_translator& tr,
 }
 
 async::task<void> submit_student_expiry(
-    gateway& app, http::request& request, const visitor& who, student_expiry_input& sent)
+    gateway& app, http::request& request, const visitor& viewer, student_expiry_input& sent)
 {
     const auto id = path_uuid(request, "id");
     auto submitted = submitted_form(request);
@@ -118,16 +118,16 @@ async::task<void> submit_student_expiry(
     sent.last_day = submitted.text("access_until");
     sent.reason = submitted.text_or("reason", "");
     const bool removes = submitted.text("what") == "remove";
-    const auto by = actor_with_reason(who, request, submitted);
+    const auto by = actor_with_reason(viewer, request, submitted);
     submitted.reject_unread_fields();
-    const auto day = site::parse_day_range(sent.last_day, reader_of(who));
+    const auto day = site::parse_day_range(sent.last_day, reader_of(viewer));
     if (!removes && !day)
-        throw invalid("access_until", input::error_message{std::string(say("Select an end date.")), {}});
+        throw invalid("access_until", input::error_message{std::string(msg("Select an end date.")), {}});
     co_await app.db.transact([&](db::transaction& tx) {
         std::optional<base::time_point> until;
-        if (!removes) // the last second of the day in the calendar of `who`, as for a course
+        if (!removes) // the last second of the day in the calendar of `viewer`, as for a course
             until = texts::within_last_day(day->to);
-        set_student_expiry(tx, staff_member_of(who), by, id, sent.course_id, until);
+        set_student_expiry(tx, staff_member_of(viewer), by, id, sent.course_id, until);
     });
 }
 
@@ -150,7 +150,7 @@ async::task<http::response> update_student_expiry_route(gateway& app, api_call& 
     std::optional<base::time_point> until;
     if (call.request.method == "PUT")
         until = validate_time(body.text("access_until"), "access_until");
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         return json_response(

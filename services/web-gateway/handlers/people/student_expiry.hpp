@@ -27,7 +27,7 @@ nlohmann::json student_expiry_json(const site::page_translator& tr,
 
 // Reads the form into `sent`, and carries it out in one transaction. Throws `request_error`.
 async::task<void> submit_student_expiry(
-    gateway& app, http::request& request, const visitor& who, student_expiry_input& sent);
+    gateway& app, http::request& request, const visitor& viewer, student_expiry_input& sent);
 
 // GET, PUT and DELETE /v1/users/{id}/courses/{course_id}/access-expiry
 async::task<http::response> student_expiry_route(gateway& app, api_call& call);

@@ -39,26 +39,26 @@ constexpr int rows_per_chunk = 1000;
 constexpr int imports_listed = 10;                   // on the page
 constexpr std::chrono::seconds tick_time_budget{10}; // the next tick continues: a long tick looks like a hang
 
-void require_import_permission(const staff_member& who)
+void require_import_permission(const staff_member& staff)
 {
-    if (!who.may_create_people())
+    if (!staff.may_create_people())
         throw request_error(
             error_kind::forbidden, slug::forbidden, "You do not have permission to create users.");
 }
 
-async::task<http::response> render_upload_page(gateway& app, const visitor& who, std::string error)
+async::task<http::response> render_upload_page(gateway& app, const visitor& viewer, std::string error)
 {
-    const auto own = co_await app.db.transact(
-        [&](db::transaction& tx) { return list_imports(tx, who.user_id, {}, imports_listed); });
-    const import_formatter formatter(app.pages, reader_of(who));
+    const auto imports = co_await app.db.transact(
+        [&](db::transaction& tx) { return list_imports(tx, viewer.user_id, {}, imports_listed); });
+    const import_formatter formatter(app.pages, reader_of(viewer));
     nlohmann::json data;
     data["error"] = error;
     data["imports"] = nlohmann::json::array();
-    for (const auto& i : own)
+    for (const auto& i : imports)
         data["imports"].push_back(formatter.summary_json(i));
-    data["any"] = !own.empty();
+    data["any"] = !imports.empty();
     co_return render_admin_page(
-        app, who, students_path, "import", std::move(data), error.empty() ? 200 : 422);
+        app, viewer, students_path, "import", std::move(data), error.empty() ? 200 : 422);
 }
 
 // The uploaded file, or the pasted text.
@@ -68,7 +68,7 @@ struct upload
     student_table table;
 };
 
-upload read_upload(const http::request& request, const visitor& who)
+upload read_upload(const http::request& request, const visitor& viewer)
 {
     const auto type = request.headers.get("Content-Type").value_or("");
     const auto submitted = multipart::parse(type, request.body);
@@ -80,7 +80,7 @@ upload read_upload(const http::request& request, const visitor& who)
         text = submitted.content("table");
     if (text.empty())
         throw request_error(error_kind::invalid, slug::missing_field, "CSV data is required.", "table");
-    out.table = parse_student_table(text, guess_countries(who.time_zone, who.language));
+    out.table = parse_student_table(text, guess_countries(viewer.time_zone, viewer.language));
     return out;
 }
 
@@ -106,15 +106,15 @@ std::string invitation_text(
     const gateway& app, const http::request& request, const import_formatter& formatter)
 {
     const auto site = app.urls.site.empty() ? request.headers.get("Host").value_or("") : app.urls.site;
-    const auto how =
+    const auto instructions =
         enabled_providers(app).contains(identity_provider::stepik)
-            ? formatter.text(say(
+            ? formatter.text(msg(
                   "Your course videos are ready. Open the link and sign in with the Stepik account you use "
                   "for the course."))
-            : formatter.text(say(
+            : formatter.text(msg(
                   "Your course videos are ready. Open the link and sign in with your email address and the "
                   "access code I will send you."));
-    return how + "\n" + std::string(site) + "/login";
+    return instructions + "\n" + std::string(site) + "/login";
 }
 
 // For import_details.html: the button that emails the invitations, or their progress.
@@ -122,19 +122,19 @@ nlohmann::json invitation_status_json(const import_formatter& formatter, const i
 {
     nlohmann::json out;
     out["may_ask"] = counts.sent + counts.waiting == 0;
-    out["counts"] = formatter.text(say("Invitations sent: {sent}. Queued: {waiting}."),
+    out["counts"] = formatter.text(msg("Invitations sent: {sent}. Queued: {waiting}."),
         {{"sent", std::to_string(counts.sent)}, {"waiting", std::to_string(counts.waiting)}});
     out["a_day"] = max_invitation_emails_per_day;
     return out;
 }
 
 void add_import_columns(
-    nlohmann::json& data, const gateway& app, const visitor& who, const import_view& upload)
+    nlohmann::json& data, const gateway& app, const visitor& viewer, const import_view& upload)
 {
     data["used"] = nlohmann::json::array();
     for (std::size_t column_index = 0; column_index < upload.used_headings.size(); ++column_index)
         data["used"].push_back({{"column", upload.used_headings[column_index]},
-            {"field", site::field_label(app.pages, who.language, upload.used_fields.at(column_index))}});
+            {"field", site::field_label(app.pages, viewer.language, upload.used_fields.at(column_index))}});
     data["lacks_headings"] = upload.state == import_state::previewed && upload.used_headings.size() > 1 &&
                              std::ranges::all_of(upload.used_headings, [](const std::string& name) {
                                  return name.find_first_not_of("0123456789") == name.npos;
@@ -174,10 +174,11 @@ nlohmann::json import_json(const import_view& upload)
         {"separator", upload.separator}};
 }
 
-student_table parse_import_table(const user_profile& at_home, const std::string& text)
+student_table parse_import_table(const user_profile& importer_profile, const std::string& text)
 {
     try {
-        return parse_student_table(text, guess_countries(at_home.time_zone, at_home.language));
+        return parse_student_table(
+            text, guess_countries(importer_profile.time_zone, importer_profile.language));
     }
     catch (const input::table_error& error) {
         throw invalid("table", error.message());
@@ -207,10 +208,10 @@ legacy_row read_legacy_row(body_reader& row, const reader& owner)
 }
 
 // Adds the member "legacy" of a request to an import that has its table.
-void read_legacy_details(body_reader& legacy, const user_profile& at_home, new_import& params)
+void read_legacy_details(body_reader& legacy, const user_profile& importer_profile, new_import& params)
 {
     reader owner;
-    owner.time_zone = at_home.time_zone;
+    owner.time_zone = importer_profile.time_zone;
     params.course_id = legacy.optional_integer("course_id");
     for (const auto& r : params.table.rows)
         params.legacy_rows[r.line] = {};
@@ -234,26 +235,26 @@ reader english_reader()
 
 } // namespace
 
-async::task<http::response> import_page(gateway& app, http::request&, const visitor& who)
+async::task<http::response> import_page(gateway& app, http::request&, const visitor& viewer)
 {
-    require_import_permission(staff_member_of(who));
-    co_return co_await render_upload_page(app, who, "");
+    require_import_permission(staff_member_of(viewer));
+    co_return co_await render_upload_page(app, viewer, "");
 }
 
 // A crash before COMMIT stores nothing; after COMMIT the import is in the page's list. Sending the form twice
 // makes two previews of the table, and creates no accounts.
-async::task<http::response> upload_import_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> upload_import_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    require_import_permission(staff_member_of(who));
-    const import_formatter formatter(app.pages, reader_of(who));
+    require_import_permission(staff_member_of(viewer));
+    const import_formatter formatter(app.pages, reader_of(viewer));
     new_import params;
     std::string error;
     upload session;
-    auto read = [&] { return read_upload(request, who); };
+    auto read = [&] { return read_upload(request, viewer); };
     try {
         session = co_await app.user_limits.parse_body(request, read);
         params.import_id = base::new_uuid();
-        params.user_id = who.user_id;
+        params.user_id = viewer.user_id;
         params.file_name = std::move(session.file_name);
         params.table = std::move(session.table);
     }
@@ -263,42 +264,42 @@ async::task<http::response> upload_import_form(gateway& app, http::request& requ
     catch (const request_error& rejection) {
         if (rejection.field().empty())
             throw;
-        error = record_form_error(app.pages, who, rejection).sentence;
+        error = record_form_error(app.pages, viewer, rejection).sentence;
     }
     if (!error.empty())
-        co_return co_await render_upload_page(app, who, error);
-    const auto by = who.as_actor(request);
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
-    error = co_await site::catch_form_error_text(app.pages, who,
+        co_return co_await render_upload_page(app, viewer, error);
+    const auto by = viewer.as_actor(request);
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
+    error = co_await site::catch_form_error_text(app.pages, viewer,
         app.db.transact([&](db::transaction& tx) { save_import_preview(tx, app.keys, by, params); }));
     if (!error.empty())
-        co_return co_await render_upload_page(app, who, error);
+        co_return co_await render_upload_page(app, viewer, error);
     co_return http::response::redirect(import_page_path(params.import_id));
 }
 
-async::task<http::response> import_details_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> import_details_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    require_import_permission(staff_member_of(who));
+    require_import_permission(staff_member_of(viewer));
     const auto id = path_uuid(request, "id");
     import_view upload;
     std::vector<import_row> refused_rows, known_rows, filling_rows, new_rows, unlinked_rows;
     invitation_counts counts;
     co_await app.db.snapshot([&](db::transaction& tx) {
-        upload = require_own_import(tx, who.user_id, id);
+        upload = require_own_import(tx, viewer.user_id, id);
         const bool running = upload.state == import_state::running;
-        const auto some = [&](const import_row_filter& filter) {
+        const auto load_rows = [&](const import_row_filter& filter) {
             return running ? std::vector<import_row>()
                            : list_import_rows(tx, app.keys, id, filter, 0, rows_shown);
         };
-        refused_rows = some({import_outcome::refused});
-        known_rows = some({import_outcome::known});
-        filling_rows = some({import_outcome::fills});
-        new_rows = some({.outcome = import_outcome::new_, .has_warnings_first = true});
-        unlinked_rows = some({.is_unlinked = true});
+        refused_rows = load_rows({import_outcome::refused});
+        known_rows = load_rows({import_outcome::known});
+        filling_rows = load_rows({import_outcome::fills});
+        new_rows = load_rows({.outcome = import_outcome::new_, .has_warnings_first = true});
+        unlinked_rows = load_rows({.is_unlinked = true});
         counts = count_import_invitations(tx, id);
     });
 
-    const import_formatter formatter(app.pages, reader_of(who));
+    const import_formatter formatter(app.pages, reader_of(viewer));
     auto data = formatter.summary_json(upload);
     data["previewed"] = upload.state == import_state::previewed;
     data["running"] = upload.state == import_state::running;
@@ -306,7 +307,7 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
     const int done = upload.total - upload.waiting - upload.fills;
     data["done_rows"] = done;
     data["total"] = upload.total;
-    data["progress"] = formatter.text(say("{done} of {total} rows"),
+    data["progress"] = formatter.text(msg("{done} of {total} rows"),
         {{"done", std::to_string(done)}, {"total", std::to_string(upload.total)}});
     data["new_count"] = formatter.format_row_count(upload.waiting);
     data["created_count"] = formatter.format_row_count(upload.created);
@@ -316,8 +317,8 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
     data["refused_count"] = formatter.format_row_count(upload.refused);
     data["may_start"] = upload.waiting + upload.fills > 0;
     const auto creates =
-        formatter.plural(say("Create {n} student"), say("Create {n} students"), upload.waiting);
-    const auto fills = formatter.plural(say("Update {n} account"), say("Update {n} accounts"), upload.fills);
+        formatter.plural(msg("Create {n} student"), msg("Create {n} students"), upload.waiting);
+    const auto fills = formatter.plural(msg("Update {n} account"), msg("Update {n} accounts"), upload.fills);
     data["start"] = upload.fills == 0 ? creates : upload.waiting == 0 ? fills : creates + " · " + fills;
     if (upload.state == import_state::done && upload.created + upload.filled + upload.known > 0) {
         data["invitation"] = invitation_text(app, request, formatter);
@@ -327,11 +328,11 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
                               : nlohmann::json();
     }
     data["any_people"] = upload.people > 0 && upload.state == import_state::done;
-    data["linked"] = formatter.text(say("Linked: {linked} of {people}."),
+    data["linked"] = formatter.text(msg("Linked: {linked} of {people}."),
         {{"linked", formatter.number(upload.linked)}, {"people", formatter.number(upload.people)}});
     data["any_linked"] = upload.linked > 0;
-    add_import_columns(data, app, who, upload);
-    data["read_as"] = formatter.text(say("Encoding: {encoding}. Delimiter: {separator}."),
+    add_import_columns(data, app, viewer, upload);
+    data["read_as"] = formatter.text(msg("Encoding: {encoding}. Delimiter: {separator}."),
         {{"encoding", upload.encoding}, {"separator", formatter.delimiter_name(upload.separator)}});
     const auto group = [&](const char* name, const std::vector<import_row>& rows) {
         data[name]["heading"] = name; // its ID on the page
@@ -344,11 +345,11 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
     group("fresh", new_rows);
     group("unlinked", unlinked_rows);
     data["shown"] =
-        formatter.text(say("Showing the first {n} rows of each group. The file contains all rows."),
+        formatter.text(msg("Showing the first {n} rows of each group. The file contains all rows."),
             {{"n", std::to_string(rows_shown)}});
     data["cut"] = std::max({refused_rows.size(), known_rows.size(), filling_rows.size(), new_rows.size(),
                       unlinked_rows.size()}) == static_cast<std::size_t>(rows_shown);
-    auto out = render_admin_page(app, who, students_path, "import_details", std::move(data));
+    auto out = render_admin_page(app, viewer, students_path, "import_details", std::move(data));
     if (upload.state == import_state::running)
         out.headers.set("Refresh", "1"); // shows the progress without a script
     co_return out;
@@ -356,61 +357,62 @@ async::task<http::response> import_details_page(gateway& app, http::request& req
 
 // A crash before COMMIT starts nothing; after COMMIT the next tick of any gateway begins the import. Sending
 // the form twice starts it once.
-async::task<http::response> start_import_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> start_import_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    require_import_permission(staff_member_of(who));
+    require_import_permission(staff_member_of(viewer));
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
-        require_own_import(tx, who.user_id, id);
-        start_import(tx, by, who.user_id, id);
+        require_own_import(tx, viewer.user_id, id);
+        start_import(tx, by, viewer.user_id, id);
     });
     co_return http::response::redirect(import_page_path(id));
 }
 
 // A crash before COMMIT queues nothing. After COMMIT, resubmitting the form queues no second email.
 async::task<http::response> send_import_invitations_form(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    require_import_permission(staff_member_of(who));
+    require_import_permission(staff_member_of(viewer));
     const auto id = path_uuid(request, "id");
     if (!app.passwords.can_send_email())
-        co_return app.pages.error_page(404, reader_of(who));
+        co_return app.pages.error_page(404, reader_of(viewer));
     submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
-    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
+    const auto by = viewer.as_actor(request);
+    const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
     co_await app.db.transact([&](db::transaction& tx) {
-        require_own_import(tx, who.user_id, id);
+        require_own_import(tx, viewer.user_id, id);
         std::vector<base::uuid> accounts;
         for (const auto& r : list_import_rows(tx, app.keys, id, {}, 0, max_student_rows))
             if (r.user_id)
                 accounts.push_back(*r.user_id);
-        invite_imported_students(tx, who.user_id, id, accounts);
+        invite_imported_students(tx, viewer.user_id, id, accounts);
         write_audit(tx, by, "invitation.mail",
-            audit_user_name(who.user_id) + "/import/" + base::to_string(id), nullptr, nullptr);
+            audit_user_name(viewer.user_id) + "/import/" + base::to_string(id), nullptr, nullptr);
     });
     co_return http::response::redirect(import_page_path(id));
 }
 
-async::task<http::response> download_import_results(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> download_import_results(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    require_import_permission(staff_member_of(who));
+    require_import_permission(staff_member_of(viewer));
     const auto id = path_uuid(request, "id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
-        audit_import_download(tx, by, who.user_id, require_own_import(tx, who.user_id, id));
+        audit_import_download(tx, by, viewer.user_id, require_own_import(tx, viewer.user_id, id));
     });
 
-    const import_formatter formatter(app.pages, reader_of(who));
-    const csv_writer csv(who.language);
-    const auto top = csv.format_row({formatter.text(say("Row")), formatter.text(say("Email")),
-        formatter.text(say("First name")), formatter.text(say("Last name")),
-        formatter.text(say("Import result")), formatter.text(say("Reason")), formatter.text(say("On Stepik")),
-        formatter.text(say("Access code (9 digits)"))});
+    const import_formatter formatter(app.pages, reader_of(viewer));
+    const csv_writer csv(viewer.language);
+    const auto top = csv.format_row({formatter.text(msg("Row")), formatter.text(msg("Email")),
+        formatter.text(msg("First name")), formatter.text(msg("Last name")),
+        formatter.text(msg("Import result")), formatter.text(msg("Reason")), formatter.text(msg("On Stepik")),
+        formatter.text(msg("Access code (9 digits)"))});
     auto after = std::make_shared<int>(0);
-    auto more = [&app, id, csv, formatter, after]() -> async::task<csv_chunk> {
+    auto next_chunk = [&app, id, csv, formatter, after]() -> async::task<csv_chunk> {
         const auto rows = co_await app.db.transact([&](db::transaction& tx) {
             return list_import_rows(tx, app.keys, id, {}, *after, rows_per_chunk);
         });
@@ -419,7 +421,7 @@ async::task<http::response> download_import_results(gateway& app, http::request&
             out.rows += csv.format_row({std::to_string(row.line), row.email, row.first_name, row.last_name,
                 formatter.format_outcome(row), row.error ? formatter.format_row_note(row) : std::string(),
                 row.link_status == stepik_link_status::linked
-                    ? formatter.text(say("linked"))
+                    ? formatter.text(msg("linked"))
                     : formatter.format_stepik_status(row.link_status),
                 row.generated_code ? input::format_access_code(row.generated_code->expose())
                                    : std::string()});
@@ -428,7 +430,7 @@ async::task<http::response> download_import_results(gateway& app, http::request&
             *after = rows.back().line;
         co_return out;
     };
-    co_return csv_stream("students.csv", top, more);
+    co_return csv_stream("students.csv", top, next_chunk);
 }
 
 // As upload_import_form.
@@ -441,18 +443,18 @@ async::task<http::response> create_import_route(gateway& app, api_call& call)
     const auto text = body.text("table");
     params.file_name = validate_line(body.optional_text("file_name").value_or(""), "file_name", 200);
     auto legacy = body.optional_object("legacy");
-    if (legacy && call.by.who != site::admin_token)
+    if (legacy && call.by.principal != site::admin_token)
         throw request_error(
             error_kind::forbidden, slug::forbidden, "This field requires the admin token.", "legacy");
     body.reject_unread_fields();
-    const auto at_home =
+    const auto importer_profile =
         co_await app.db.transact([&](db::transaction& tx) { return load_profile(tx, params.user_id); });
-    if (!at_home)
+    if (!importer_profile)
         throw invalid("X-Actor", "No user has this ID.");
-    auto read = [&] { return parse_import_table(*at_home, text); };
+    auto read = [&] { return parse_import_table(*importer_profile, text); };
     params.table = co_await app.user_limits.parse_body(call.request, read);
     if (legacy)
-        read_legacy_details(*legacy, *at_home, params);
+        read_legacy_details(*legacy, *importer_profile, params);
     const auto alone = co_await app.user_limits.acquire_heavy_slot(caller_limit_key(call));
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         params.import_id = base::new_uuid();

@@ -8,23 +8,24 @@
 namespace coursegate::web_gateway {
 
 // GET /admin/students/import
-async::task<http::response> import_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> import_page(gateway& app, http::request& request, const visitor& viewer);
 
 // POST /admin/students/import (multipart/form-data): stores the table and creates no accounts.
-async::task<http::response> upload_import_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> upload_import_form(gateway& app, http::request& request, const visitor& viewer);
 
 // GET /admin/students/imports/{id}: the preview of each row, the progress, or the result.
-async::task<http::response> import_details_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> import_details_page(gateway& app, http::request& request, const visitor& viewer);
 
 // POST /admin/students/imports/{id}
-async::task<http::response> start_import_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> start_import_form(gateway& app, http::request& request, const visitor& viewer);
 
 // POST /admin/students/imports/{id}/emails: emails an invitation to each student who has not signed in yet.
 async::task<http::response> send_import_invitations_form(
-    gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
 
 // GET /admin/students/imports/{id}/csv: every row with its outcome and any generated access code.
-async::task<http::response> download_import_results(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> download_import_results(
+    gateway& app, http::request& request, const visitor& viewer);
 
 // The timer job that processes imports in batches (storage/people/imports.hpp says what a crash does). Any number of
 // gateways may run it at once.

@@ -39,7 +39,7 @@ nlohmann::json student_row_json(const page_translator& tr, const student_list_it
     nlohmann::json out;
     const auto number = student.stepik_user_id ? std::to_string(*student.stepik_user_id) : std::string();
     const auto name = student.user_id ? name_or_email(student.name, student.email)
-                                      : tr.text(say("Stepik student {number}"), {{"number", number}});
+                                      : tr.text(msg("Stepik student {number}"), {{"number", number}});
     out["person"] = name;
     out["address"] = site::display_email(student.email);
     out["initials"] = initials_of(student.user_id ? name : number);
@@ -59,12 +59,12 @@ nlohmann::json student_row_json(const page_translator& tr, const student_list_it
     if (pace.lessons > 0) {
         out["pace"]["passed"] = pace.passed;
         out["pace"]["lessons"] = pace.lessons;
-        out["pace"]["count"] = tr.text(pace.counts_videos ? say("{passed} of {total} with videos")
-                                                          : say("{passed} of {total} with tasks"),
+        out["pace"]["count"] = tr.text(pace.counts_videos ? msg("{passed} of {total} with videos")
+                                                          : msg("{passed} of {total} with tasks"),
             {{"passed", tr.number(pace.passed)}, {"total", tr.number(pace.lessons)}});
     }
     if (!pace.stuck_at.empty())
-        out["stuck"] = tr.text(say("Stuck on “{lesson}”: {passed} of {total} solved"),
+        out["stuck"] = tr.text(msg("Stuck on “{lesson}”: {passed} of {total} solved"),
             {{"lesson", pace.stuck_at}, {"passed", std::to_string(pace.steps_passed)},
                 {"total", std::to_string(pace.steps_total)}});
     return out;
@@ -107,34 +107,34 @@ std::string sorted_contacts_path(const contact_filter& filter, contact_order ord
            (order.is_descending ? "&sort=-" : "&sort=") + std::string(base::name_of(order.column));
 }
 
-std::string next_contacts_path(const student_list_params& asked, const student_list_item& last)
+std::string next_contacts_path(const student_list_params& params, const student_list_item& last)
 {
-    if (asked.order)
-        return sorted_contacts_path(asked.filter, *asked.order) +
-               "&cursor=" + std::to_string(asked.skipped + students_per_page);
-    return std::string(students_path) + contact_filter_query(asked.filter) +
+    if (params.order)
+        return sorted_contacts_path(params.filter, *params.order) +
+               "&cursor=" + std::to_string(params.skipped + students_per_page);
+    return std::string(students_path) + contact_filter_query(params.filter) +
            (last.user_id ? "&cursor=" + cursor_after(*last.user_id)
                          : "&after=" + std::to_string(*last.stepik_user_id));
 }
 
 // A heading sorts by its column, and a second click reverses the order.
-nlohmann::json contact_headings_json(const page_translator& tr, const student_list_params& asked)
+nlohmann::json contact_headings_json(const page_translator& tr, const student_list_params& params)
 {
     auto out = nlohmann::json::array();
     const auto add = [&](std::string_view title, contact_order next) {
         nlohmann::json heading{{"label", tr.text(title)}};
-        if (asked.order && asked.order->column == next.column) {
-            heading["direction"] = asked.order->is_descending ? "descending" : "ascending";
-            next.is_descending = !asked.order->is_descending;
+        if (params.order && params.order->column == next.column) {
+            heading["direction"] = params.order->is_descending ? "descending" : "ascending";
+            next.is_descending = !params.order->is_descending;
         }
-        if (!asked.filter.is_without_account)
-            heading["sort_path"] = sorted_contacts_path(asked.filter, next);
+        if (!params.filter.is_without_account)
+            heading["sort_path"] = sorted_contacts_path(params.filter, next);
         out.push_back(std::move(heading));
     };
-    add(say("Name"), {contact_column::name});
-    add(say("Email"), {contact_column::email});
-    add(say("Lessons passed"), {contact_column::progress, true});
-    add(say("Last seen on Stepik"), {contact_column::seen, true});
+    add(msg("Name"), {contact_column::name});
+    add(msg("Email"), {contact_column::email});
+    add(msg("Lessons passed"), {contact_column::progress, true});
+    add(msg("Last seen on Stepik"), {contact_column::seen, true});
     return out;
 }
 
@@ -142,7 +142,7 @@ nlohmann::json contact_headings_json(const page_translator& tr, const student_li
 std::string stepik_invitation_text(const gateway& app, const page_translator& tr)
 {
     return tr.text(
-        say("The videos in this course unlock automatically as you pass its lessons. Sign in with your "
+        msg("The videos in this course unlock automatically as you pass its lessons. Sign in with your "
             "Stepik account: {address}"),
         {{"address", app.urls.site + "/login"}});
 }
@@ -162,16 +162,16 @@ struct student_list_data
 
 // Fills in the page of people and their numbers.
 void load_audience_page(db::transaction& tx, const student_scope& scope,
-    const std::vector<std::int64_t>& courses, const student_list_params& asked, student_list_data& out)
+    const std::vector<std::int64_t>& courses, const student_list_params& params, student_list_data& out)
 {
-    student_list_filter page{{}, asked.filter.search, asked.before, students_per_page + 1};
-    const auto& filter = asked.filter.audience;
+    student_list_filter page{{}, params.filter.search, params.before, students_per_page + 1};
+    const auto& filter = params.filter.audience;
     if (!filter.terms.empty() || filter.course_id) {
         auto listed = without_test_accounts(tx, site::load_audience_ids(tx, out.audience));
         out.count = static_cast<int>(listed.size());
-        if (asked.before)
-            listed.erase(std::ranges::lower_bound(listed, *asked.before), listed.end());
-        if (!asked.order && page.search.empty() && std::ssize(listed) > page.limit)
+        if (params.before)
+            listed.erase(std::ranges::lower_bound(listed, *params.before), listed.end());
+        if (!params.order && page.search.empty() && std::ssize(listed) > page.limit)
             listed.erase(listed.begin(), listed.end() - page.limit);
         page.among = std::move(listed);
     }
@@ -182,117 +182,118 @@ void load_audience_page(db::transaction& tx, const student_scope& scope,
     if (filter.terms.size() == 1 && out.audience.parts.front().term.kind == "stopped_at")
         out.without_account = count_stopped_without_account(
             tx, out.audience.courses(), std::stoll(filter.terms.front().subject));
-    out.people = asked.order ? list_sorted_students(tx, scope, courses, page, *asked.order, asked.skipped)
-                             : list_students(tx, scope, courses, page);
+    out.people = params.order ? list_sorted_students(tx, scope, courses, page, *params.order, params.skipped)
+                              : list_students(tx, scope, courses, page);
 }
 
-student_list_data load_student_list(db::transaction& tx, const visitor& who, const student_list_params& asked)
+student_list_data load_student_list(
+    db::transaction& tx, const visitor& viewer, const student_list_params& params)
 {
     student_list_data out;
     std::vector<std::int64_t> courses;
-    for (const auto& c : list_visible_courses(tx, rights_of(who))) {
+    for (const auto& c : list_visible_courses(tx, rights_of(viewer))) {
         out.titles.emplace(c.id, c.name());
         courses.push_back(c.id);
     }
-    out.former_students = count_former_students(tx, rights_of(who).viewable_courses());
+    out.former_students = count_former_students(tx, rights_of(viewer).viewable_courses());
     out.counts = count_student_segments(tx, courses);
-    out.audience = site::require_audience(tx, who, asked.filter.audience, site::audience_use::list);
-    if (asked.filter.is_without_account) {
+    out.audience = site::require_audience(tx, viewer, params.filter.audience, site::audience_use::list);
+    if (params.filter.is_without_account) {
         out.people =
-            list_students_without_account(tx, out.audience.courses(), asked.after, students_per_page + 1);
+            list_students_without_account(tx, out.audience.courses(), params.after, students_per_page + 1);
         return out;
     }
-    out.choices = site::list_audience_choices(tx, who);
+    out.choices = site::list_audience_choices(tx, viewer);
     // A student of two cohorts is shown with their progress in the one that the filter names.
-    const auto& terms = asked.filter.audience.terms;
-    if (asked.filter.audience.course_id || (!terms.empty() && !terms.front().subject.empty()))
+    const auto& terms = params.filter.audience.terms;
+    if (params.filter.audience.course_id || (!terms.empty() && !terms.front().subject.empty()))
         std::erase_if(
             courses, [&](std::int64_t id) { return std::ranges::count(out.audience.courses(), id) == 0; });
-    load_audience_page(tx, scope_of(staff_member_of(who)), courses, asked, out);
+    load_audience_page(tx, scope_of(staff_member_of(viewer)), courses, params, out);
     if (out.count)
-        out.actions = site::audience_actions(tx, who, asked.filter.audience, out.count);
+        out.actions = site::audience_actions(tx, viewer, params.filter.audience, out.count);
     return out;
 }
 
 async::task<http::response> render_student_list(
-    gateway& app, const visitor& who, const student_list_params& asked)
+    gateway& app, const visitor& viewer, const student_list_params& params)
 {
-    const auto& filter = asked.filter;
-    auto body = [&](db::transaction& tx) { return load_student_list(tx, who, asked); };
-    const bool is_heavy = asked.order || !filter.search.empty() || !filter.audience.terms.empty();
+    const auto& filter = params.filter;
+    auto body = [&](db::transaction& tx) { return load_student_list(tx, viewer, params); };
+    const bool is_heavy = params.order || !filter.search.empty() || !filter.audience.terms.empty();
     const auto alone =
-        co_await app.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(who.user_id) : "");
+        co_await app.user_limits.acquire_heavy_slot(is_heavy ? base::to_string(viewer.user_id) : "");
     auto found = co_await app.db.snapshot(body);
-    const page_translator tr(app.pages, who);
-    const bool are_strangers = filter.is_without_account;
+    const page_translator tr(app.pages, viewer);
+    const bool is_without_account = filter.is_without_account;
     auto data = contact_filters_json(tr, filter, found.audience, found.counts, std::move(found.choices));
-    data["error"] = asked.error;
+    data["error"] = params.error;
     data["audience_actions"] = found.actions;
     if (const auto course_id = filter.audience.course_id; course_id && found.titles.size() > 1)
         data["in_course"] = found.titles[*course_id];
     if (found.count > 0)
-        data["total"] = tr.plural(say("{n} person"), say("{n} people"), *found.count);
+        data["total"] = tr.plural(msg("{n} person"), msg("{n} people"), *found.count);
     if (found.without_account > 0)
         data["without_account"] = tr.number(found.without_account);
     if (found.people.size() > static_cast<std::size_t>(students_per_page)) {
         found.people.pop_back();
-        data["more"]["path"] = next_contacts_path(asked, found.people.back());
+        data["more"]["path"] = next_contacts_path(params, found.people.back());
     }
-    data["headings"] = contact_headings_json(tr, asked);
+    data["headings"] = contact_headings_json(tr, params);
     data["people"] = nlohmann::json::array();
     for (const auto& p : found.people)
         data["people"].push_back(student_row_json(tr, p, found.titles));
     data["none"] = found.people.empty();
-    if (are_strangers && !found.people.empty() && rights_of(who, right::exports).is_staff())
+    if (is_without_account && !found.people.empty() && rights_of(viewer, right::exports).is_staff())
         data["strangers_query"] = contact_filter_query(filter);
     data["left"] = nlohmann::json::array();
     for (const auto& [id, people] : found.former_students)
         data["left"].push_back({{"course_title", found.titles[id]}, {"path", unenrolled_page_path(id)},
             {"sentence", unenrolled_summary(tr, people)}});
-    if (are_strangers && !found.people.empty() && app.urls.has_stepik_sign_in && !app.urls.site.empty())
+    if (is_without_account && !found.people.empty() && app.urls.has_stepik_sign_in && !app.urls.site.empty())
         data["invitation"]["letter"] = stepik_invitation_text(app, tr);
-    data["may_create"] = staff_member_of(who).may_create_people();
-    data["is_creating"] = !asked.error.empty();
+    data["may_create"] = staff_member_of(viewer).may_create_people();
+    data["is_creating"] = !params.error.empty();
     data["once"] = base::to_string(base::new_uuid());
     co_return render_admin_page(
-        app, who, students_path, "students", std::move(data), asked.error.empty() ? 200 : 422);
+        app, viewer, students_path, "students", std::move(data), params.error.empty() ? 200 : 422);
 }
 
 } // namespace
 
-async::task<http::response> students_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> students_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
-    student_list_params asked;
-    asked.filter = parse_contact_filter(query);
-    const bool has_new_filter = add_submitted_filter(query, asked.filter.audience);
-    if (const auto sort = query.text("sort"); sort && !asked.filter.is_without_account) {
-        asked.order = parse_contact_order(*sort);
-        asked.skipped = query.offset();
+    student_list_params params;
+    params.filter = parse_contact_filter(query);
+    const bool has_new_filter = add_submitted_filter(query, params.filter.audience);
+    if (const auto sort = query.text("sort"); sort && !params.filter.is_without_account) {
+        params.order = parse_contact_order(*sort);
+        params.skipped = query.offset();
     }
     else
-        asked.before = query.cursor();
-    asked.after = query.id("after");
+        params.before = query.cursor();
+    params.after = query.id("after");
     query.reject_unread_fields();
     if (has_new_filter)
-        co_return http::response::redirect(std::string(students_path) + contact_filter_query(asked.filter));
-    co_return co_await render_student_list(app, who, asked);
+        co_return http::response::redirect(std::string(students_path) + contact_filter_query(params.filter));
+    co_return co_await render_student_list(app, viewer, params);
 }
 
 // The account, its audit row and its event are one transaction. If a crash follows COMMIT, sending the form
 // again finds the account that was created.
-async::task<http::response> create_student_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> create_student_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    if (!staff_member_of(who).may_create_people())
-        co_return app.pages.error_page(403, reader_of(who));
-    stored_response made;
+    if (!staff_member_of(viewer).may_create_people())
+        co_return app.pages.error_page(403, reader_of(viewer));
+    stored_response response;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const auto call = form_idempotency_key(who, request, submitted);
+        const auto call = form_idempotency_key(viewer, request, submitted);
         const auto params = parse_new_student(submitted);
         submitted.reject_unread_fields();
-        const auto by = who.as_actor(request);
-        made = co_await app.db.transact([&](db::transaction& tx) {
+        const auto by = viewer.as_actor(request);
+        response = co_await app.db.transact([&](db::transaction& tx) {
             return run_idempotent(tx, app.keys, call, [&] {
                 auto created = create_user(tx, app.keys, by, params);
                 if (params.stepik_user_id && app.urls.has_stepik_sign_in)
@@ -302,10 +303,10 @@ async::task<http::response> create_student_form(gateway& app, http::request& req
         });
     };
     student_list_params after;
-    after.error = co_await catch_form_error_text(app.pages, who, work());
+    after.error = co_await catch_form_error_text(app.pages, viewer, work());
     if (after.error.empty())
-        co_return render_access_code_page(app, who, made);
-    co_return co_await render_student_list(app, who, after);
+        co_return render_access_code_page(app, viewer, response);
+    co_return co_await render_student_list(app, viewer, after);
 }
 
 async::task<void> refresh_student_segments(gateway& app)

@@ -41,28 +41,28 @@ namespace {
 
 constexpr int timeline_length = 100;
 
-bool may_change_account(const visitor& who, const student_record& student)
+bool may_change_account(const visitor& viewer, const student_record& student)
 {
-    return staff_member_of(who).may_change_account(student.is_staff, student.created_by);
+    return staff_member_of(viewer).may_change_account(student.is_staff, student.created_by);
 }
 
-bool may_edit_sign_in_methods(const visitor& who, const student_record& student)
+bool may_edit_sign_in_methods(const visitor& viewer, const student_record& student)
 {
-    return staff_member_of(who).may_edit_sign_in_methods(
+    return staff_member_of(viewer).may_edit_sign_in_methods(
         student.is_staff, student.created_by, student.has_signed_in);
 }
 
-student_record require_visible_student(db::transaction& tx, const visitor& who, const base::uuid& id)
+student_record require_visible_student(db::transaction& tx, const visitor& viewer, const base::uuid& id)
 {
-    return require_student(tx, scope_of(staff_member_of(who)), id);
+    return require_student(tx, scope_of(staff_member_of(viewer)), id);
 }
 
 // Gives the same result as a route that requires this permission.
-bool may_restore_access_with(db::transaction& tx, visitor who, right needed, const base::uuid& id)
+bool may_restore_access_with(db::transaction& tx, visitor viewer, right required_right, const base::uuid& id)
 {
-    who.route_needs = needed;
+    viewer.route_needs = required_right;
     try {
-        return may_restore_access(tx, staff_member_of(who), id);
+        return may_restore_access(tx, staff_member_of(viewer), id);
     }
     catch (const request_error&) { // the student is in none of the courses where the visitor holds it
         return false;
@@ -75,8 +75,8 @@ std::optional<std::int64_t> parse_optional_id(const std::string& text, const cha
 }
 
 // A field that was not sent stays unchanged. An empty ID unlinks. A phone without a country code is read in the
-// country of `who`.
-user_changes parse_user_changes(form& submitted, const visitor& who)
+// country of `viewer`.
+user_changes parse_user_changes(form& submitted, const visitor& viewer)
 {
     user_changes out;
     const bool may_lack_email = submitted.text_or("no_email", "") == "on"; // the account had none before
@@ -93,7 +93,7 @@ user_changes parse_user_changes(form& submitted, const visitor& who)
     if (const auto phone = submitted.text_if_sent("phone"))
         out.phone.emplace(phone->empty() ? std::nullopt
                                          : std::optional(validate_phone(*phone, "phone",
-                                               guess_countries(who.time_zone, who.language))));
+                                               guess_countries(viewer.time_zone, viewer.language))));
     return out;
 }
 
@@ -126,13 +126,14 @@ struct student_page_data
 
 // A member without the permission `students` sees the contacts who are on that member's own lists, such as Orders, and
 // only their name and email.
-student_record require_listed_contact(db::transaction& tx, const visitor& who, const base::uuid& id,
+student_record require_listed_contact(db::transaction& tx, const visitor& viewer, const base::uuid& id,
     const std::vector<activity_section>& activity)
 {
     student_scope scope;
-    for (const auto& one : activity) {
-        scope.creator = who.name();
-        std::ranges::copy(rights_of(who, one.kind.needs).own, std::back_inserter(scope.courses));
+    for (const auto& section : activity) {
+        scope.creator = viewer.name();
+        std::ranges::copy(
+            rights_of(viewer, section.kind.needs).own_courses, std::back_inserter(scope.courses));
     }
     const auto found = require_student(tx, scope, id).user;
     student_record out;
@@ -143,40 +144,40 @@ student_record require_listed_contact(db::transaction& tx, const visitor& who, c
 }
 
 student_page_data load_student_page_data(
-    db::transaction& tx, const visitor& who, const base::uuid& id, const lesson_selection& asked)
+    db::transaction& tx, const visitor& viewer, const base::uuid& id, const lesson_selection& selection)
 {
     student_page_data out;
-    out.activity = load_contact_activity(tx, who, id);
-    const auto student = rights_of(who).is_staff()
-                             ? find_student_in_scope(tx, scope_of(staff_member_of(who)), id)
+    out.activity = load_contact_activity(tx, viewer, id);
+    const auto student = rights_of(viewer).is_staff()
+                             ? find_student_in_scope(tx, scope_of(staff_member_of(viewer)), id)
                              : std::nullopt;
     out.is_summary = !student;
-    out.student = student ? *student : require_listed_contact(tx, who, id, out.activity);
+    out.student = student ? *student : require_listed_contact(tx, viewer, id, out.activity);
     if (out.is_summary)
         return out;
-    out.notes = list_contact_notes(tx, rights_of(who), id);
-    out.note_courses = courses_for_note(tx, rights_of(who), id);
-    out.view = load_scoped_student_view(tx, rights_of(who), id);
-    out.selected = load_selected_lesson(out.view, asked.course_id, asked.lesson_id);
+    out.notes = list_contact_notes(tx, rights_of(viewer), id);
+    out.note_courses = courses_for_note(tx, rights_of(viewer), id);
+    out.view = load_scoped_student_view(tx, rights_of(viewer), id);
+    out.selected = load_selected_lesson(out.view, selection.course_id, selection.lesson_id);
     if (out.selected && out.view.student.stepik_user_id)
         out.selected->progress = progress_of(
             tx, out.selected->course_id, *out.view.student.stepik_user_id, out.selected->lesson_id);
     if (out.student.is_own)
         out.roles = roles_of(tx, id);
     if (!out.roles.empty())
-        out.all_courses = list_visible_courses(tx, rights_of(who));
-    out.can_restore_access = may_restore_access_with(tx, who, right::sign_in_links, id);
-    out.may_merge = may_restore_access_with(tx, who, right::owner, id);
+        out.all_courses = list_visible_courses(tx, rights_of(viewer));
+    out.can_restore_access = may_restore_access_with(tx, viewer, right::sign_in_links, id);
+    out.may_merge = may_restore_access_with(tx, viewer, right::owner, id);
     out.timeline =
-        load_student_timeline(tx, scope_of(staff_member_of(who)), out.student, {}, timeline_length, false);
+        load_student_timeline(tx, scope_of(staff_member_of(viewer)), out.student, {}, timeline_length, false);
     out.decisions = load_manual_decisions(tx, id);
     out.undoable = undoable_batches_for_user(tx, id);
     std::erase_if(
-        out.undoable, [&](const undoable_batch& b) { return !rights_of(who).can_edit(b.course_id); });
-    if (!out.student.user.stepik_user_id && may_edit_sign_in_methods(who, out.student)) {
+        out.undoable, [&](const undoable_batch& b) { return !rights_of(viewer).can_edit(b.course_id); });
+    if (!out.student.user.stepik_user_id && may_edit_sign_in_methods(viewer, out.student)) {
         out.searched = list_courses(tx);
         std::erase_if(out.searched, [&](const course& course) {
-            return !rights_of(who, right::owner).can_edit(course.id) ||
+            return !rights_of(viewer, right::owner).can_edit(course.id) ||
                    is_placeholder_email(out.student.user.email);
         });
     }
@@ -191,9 +192,9 @@ nlohmann::json student_contact_links_json(const page_translator& tr, const stude
         out.push_back({{"shown", std::move(shown)}, {"href", std::move(method)}});
     };
     if (const auto email = display_email(student.user.email); !email.empty()) {
-        const auto at = email.rfind('@');
-        add(email == full_name(student.user) ? tr.text(say("Write an email")) : email,
-            "mailto:" + base::percent_encode(email.substr(0, at)) + email.substr(at));
+        const auto at_sign = email.rfind('@');
+        add(email == full_name(student.user) ? tr.text(msg("Write an email")) : email,
+            "mailto:" + base::percent_encode(email.substr(0, at_sign)) + email.substr(at_sign));
     }
     if (!student.telegram_username.empty())
         add("@" + student.telegram_username, "https://t.me/" + student.telegram_username);
@@ -210,17 +211,18 @@ std::string live_refresh_path(const base::uuid& id, const std::optional<selected
                                               : std::string());
 }
 
-// A course that is not among `known` is shown by its ID.
+// A course that is not among `all_courses` is shown by its ID.
 std::string role_label(
-    const page_translator& tr, const role_assignment& assignment, const std::vector<course>& known)
+    const page_translator& tr, const role_assignment& assignment, const std::vector<course>& all_courses)
 {
     if (!assignment.course_id)
-        return tr.text(assignment.role == role::admin ? say("Site administrator")
-                       : assignment.role == role::ops ? say("Operator")
-                                                      : say("Support"));
-    const auto of = std::ranges::find(known, *assignment.course_id, &course::id);
-    return tr.text(say("Author of “{course_title}”"),
-        {{"course_title", of == known.end() ? std::to_string(*assignment.course_id) : of->name()}});
+        return tr.text(assignment.role == role::admin ? msg("Site administrator")
+                       : assignment.role == role::ops ? msg("Operator")
+                                                      : msg("Support"));
+    const auto course_it = std::ranges::find(all_courses, *assignment.course_id, &course::id);
+    return tr.text(msg("Author of “{course_title}”"),
+        {{"course_title",
+            course_it == all_courses.end() ? std::to_string(*assignment.course_id) : course_it->name()}});
 }
 
 // Messages shown above the student page, if any.
@@ -234,23 +236,23 @@ struct student_feedback
 };
 
 async::task<http::response> render_student_page(
-    gateway& app, const visitor& who, const base::uuid& id, const student_feedback& feedback)
+    gateway& app, const visitor& viewer, const base::uuid& id, const student_feedback& feedback)
 {
-    const auto about = co_await app.db.snapshot(
-        [&](db::transaction& tx) { return load_student_page_data(tx, who, id, feedback.lesson); });
-    const auto& account = about.student.user;
-    const page_translator tr(app.pages, who);
-    auto data = contact_activity_json(tr, about.activity);
+    const auto page_data = co_await app.db.snapshot(
+        [&](db::transaction& tx) { return load_student_page_data(tx, viewer, id, feedback.lesson); });
+    const auto& account = page_data.student.user;
+    const page_translator tr(app.pages, viewer);
+    auto data = contact_activity_json(tr, page_data.activity);
     data["student"] = full_name(account);
-    data["contacts"] = student_contact_links_json(tr, about.student);
-    if (about.is_summary)
-        co_return render_admin_page(app, who, students_path, "contact_summary", std::move(data));
-    data.update(contact_notes_json(tr, rights_of(who), about.notes, about.note_courses));
-    const bool has_courses = !about.view.courses.empty();
+    data["contacts"] = student_contact_links_json(tr, page_data.student);
+    if (page_data.is_summary)
+        co_return render_admin_page(app, viewer, students_path, "contact_summary", std::move(data));
+    data.update(contact_notes_json(tr, rights_of(viewer), page_data.notes, page_data.note_courses));
+    const bool has_courses = !page_data.view.courses.empty();
     data["has_courses"] = has_courses;
-    data["has_timeline"] = has_courses || !about.timeline.empty();
-    data["is_blank"] = !has_courses && about.activity.empty();
-    data["shows_stepik"] = about.student.is_own && (has_courses || account.entered_stepik_id());
+    data["has_timeline"] = has_courses || !page_data.timeline.empty();
+    data["is_blank"] = !has_courses && page_data.activity.empty();
+    data["shows_stepik"] = page_data.student.is_own && (has_courses || account.entered_stepik_id());
     data["error"] = feedback.error;
     data["done"] = feedback.done;
     data["id"] = base::to_string(id);
@@ -263,62 +265,64 @@ async::task<http::response> render_student_page(
     const auto telegram_id = account.telegram_id ? std::to_string(*account.telegram_id) : std::string();
     data["telegram_id"] = telegram_id;
     data["telegram"] =
-        about.student.telegram_username.empty() ? telegram_id : about.student.telegram_username;
+        page_data.student.telegram_username.empty() ? telegram_id : page_data.student.telegram_username;
     data["phone"] = account.phone ? "+" + *account.phone : std::string();
-    data["may_invite"] =
-        has_bot(app) && !about.student.has_linked_telegram && may_edit_sign_in_methods(who, about.student);
+    data["may_invite"] = has_bot(app) && !page_data.student.has_linked_telegram &&
+                         may_edit_sign_in_methods(viewer, page_data.student);
     data["locale"] = account.locale;
     data["since"] = tr.format_day(account.created_at);
-    data["follows"] = live_refresh_path(id, about.selected);
+    data["follows"] = live_refresh_path(id, page_data.selected);
     std::string roles;
     data["held_roles"] = nlohmann::json::array();
-    for (const auto& assignment : about.roles) {
+    for (const auto& assignment : page_data.roles) {
         const auto course = assignment.course_id ? std::to_string(*assignment.course_id) : std::string();
-        const auto shown = role_label(tr, assignment, about.all_courses);
+        const auto shown = role_label(tr, assignment, page_data.all_courses);
         roles += (roles.empty() ? "" : ", ") + shown;
         data["held_roles"].push_back(
             {{"role", assignment.role}, {"role_course", course}, {"held_role", shown}});
     }
     data["roles"] = roles;
-    data["may_write"] = rights_of(who, right::students).can_edit_any();
-    data["may_give_roles"] = rights_of(who).changes_all;
-    data["may_let_in_again"] = about.can_restore_access;
-    data["may_merge"] = about.may_merge;
-    data["removes_sign_in_methods"] = about.roles.empty() && about.student.created_by.starts_with("user/");
-    data["may_change"] = may_change_account(who, about.student);
-    data["may_change_sign_in_methods"] = may_edit_sign_in_methods(who, about.student);
-    for (const auto& course : about.searched) {
-        nlohmann::json one;
-        one["course_id"] = course.id;
-        one["course_title"] = course.name();
-        data["searched"]["courses"].push_back(std::move(one));
+    data["may_write"] = rights_of(viewer, right::students).can_edit_any();
+    data["may_give_roles"] = rights_of(viewer).changes_all;
+    data["may_let_in_again"] = page_data.can_restore_access;
+    data["may_merge"] = page_data.may_merge;
+    data["removes_sign_in_methods"] =
+        page_data.roles.empty() && page_data.student.created_by.starts_with("user/");
+    data["may_change"] = may_change_account(viewer, page_data.student);
+    data["may_change_sign_in_methods"] = may_edit_sign_in_methods(viewer, page_data.student);
+    for (const auto& course : page_data.searched) {
+        nlohmann::json item;
+        item["course_id"] = course.id;
+        item["course_title"] = course.name();
+        data["searched"]["courses"].push_back(std::move(item));
     }
     for (const auto& person : feedback.found) {
-        nlohmann::json one;
-        one["stepik_id"] = person.id;
-        one["stepik_name"] = person.full_name;
-        data["found"]["people"].push_back(std::move(one));
+        nlohmann::json item;
+        item["stepik_id"] = person.id;
+        item["stepik_name"] = person.full_name;
+        data["found"]["people"].push_back(std::move(item));
     }
     data["once"] = base::to_string(base::new_uuid());
     data["courses"] = nlohmann::json::array();
-    for (const auto& enrolled_course : about.view.courses) {
-        auto one = lesson_grid_json(tr, about.view, enrolled_course, about.decisions, about.selected);
-        one["may_change"] = rights_of(who).can_edit(enrolled_course.course.id);
-        one["end"] = student_expiry_json(tr, enrolled_course, feedback.end);
-        data["courses"].push_back(std::move(one));
+    for (const auto& enrolled_course : page_data.view.courses) {
+        auto item =
+            lesson_grid_json(tr, page_data.view, enrolled_course, page_data.decisions, page_data.selected);
+        item["may_change"] = rights_of(viewer).can_edit(enrolled_course.course.id);
+        item["end"] = student_expiry_json(tr, enrolled_course, feedback.end);
+        data["courses"].push_back(std::move(item));
     }
-    data["undoable"] = undoable_batches_json(tr, about.undoable);
+    data["undoable"] = undoable_batches_json(tr, page_data.undoable);
     data["from"] = student_page_path(id);
     data["timeline"] = nlohmann::json::array();
-    for (const auto& i : about.timeline)
+    for (const auto& i : page_data.timeline)
         if (is_news_to_staff(i))
             data["timeline"].push_back(timeline_item_json(tr, i));
     co_return render_admin_page(
-        app, who, students_path, "student", std::move(data), feedback.error.empty() ? 200 : 422);
+        app, viewer, students_path, "student", std::move(data), feedback.error.empty() ? 200 : 422);
 }
 
 // The response to a form of this page: the page again, with the error or a success message.
-async::task<http::response> respond_to_student_form(gateway& app, const visitor& who, const base::uuid& id,
+async::task<http::response> respond_to_student_form(gateway& app, const visitor& viewer, const base::uuid& id,
     const std::string& error, lesson_selection lesson = {})
 {
     if (error.empty())
@@ -326,7 +330,7 @@ async::task<http::response> respond_to_student_form(gateway& app, const visitor&
     student_feedback feedback;
     feedback.error = error;
     feedback.lesson = lesson;
-    co_return co_await render_student_page(app, who, id, feedback);
+    co_return co_await render_student_page(app, viewer, id, feedback);
 }
 
 } // namespace
@@ -339,24 +343,24 @@ std::string full_name(const user& account)
     return name_or_email(name, account.email);
 }
 
-stored_response access_code_response(const created_user& made)
+stored_response access_code_response(const created_user& created)
 {
     nlohmann::json kept;
-    kept["id"] = base::to_string(made.user.id);
-    kept["code"] = made.generated_code ? made.generated_code->expose() : std::string();
+    kept["id"] = base::to_string(created.user.id);
+    kept["code"] = created.generated_code ? created.generated_code->expose() : std::string();
     return stored_response{200, kept.dump()};
 }
 
-http::response render_access_code_page(gateway& app, const visitor& who, const stored_response& kept)
+http::response render_access_code_page(gateway& app, const visitor& viewer, const stored_response& stored)
 {
-    auto data = nlohmann::json::parse(kept.body);
+    auto data = nlohmann::json::parse(stored.body);
     data["path"] = student_page_path(base::parse_uuid(data.at("id").get<std::string>()).value());
     if (data.at("code") == "")
         return http::response::redirect(data.at("path").get<std::string>());
-    return render_admin_page(app, who, students_path, "student_access_code", std::move(data));
+    return render_admin_page(app, viewer, students_path, "student_access_code", std::move(data));
 }
 
-async::task<http::response> student_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> student_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     student_feedback feedback;
@@ -364,191 +368,192 @@ async::task<http::response> student_page(gateway& app, http::request& request, c
     feedback.lesson.course_id = query.id("course");
     feedback.lesson.lesson_id = query.id("lesson");
     if (const auto done = query.text("done"))
-        feedback.done = app.pages.text(who.language,
-            *done == "undone" ? say("The change was undone.")
-                              : say("Done. The result will appear in the timeline in a few seconds."));
+        feedback.done = app.pages.text(viewer.language,
+            *done == "undone" ? msg("The change was undone.")
+                              : msg("Done. The result will appear in the timeline in a few seconds."));
     query.reject_unread_fields();
-    auto reader = who;
-    reader.route_needs = right::students; // the route admits any member, for the summary
-    co_return co_await render_student_page(app, reader, id, feedback);
+    auto page_viewer = viewer;
+    page_viewer.route_needs = right::students; // the route admits any member, for the summary
+    co_return co_await render_student_page(app, page_viewer, id, feedback);
 }
 
 // One transaction. The note's ID comes with the form, so a form that is sent again adds no second note.
-async::task<http::response> add_note_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> add_note_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request, form::signed_in_limits);
     const contact_note note{validate_uuid(f.text("once"), "once"), f.id("course"), f.text("text")};
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    const auto error = co_await catch_form_error_text(app.pages, who,
+    const auto by = viewer.as_actor(request);
+    const auto error = co_await catch_form_error_text(app.pages, viewer,
         app.db.transact(
-            [&](db::transaction& tx) { add_contact_note(tx, by, staff_member_of(who), id, note); }));
+            [&](db::transaction& tx) { add_contact_note(tx, by, staff_member_of(viewer), id, note); }));
     if (!error.empty())
-        co_return co_await respond_to_student_form(app, who, id, error);
+        co_return co_await respond_to_student_form(app, viewer, id, error);
     co_return http::response::redirect(student_page_path(id));
 }
 
-async::task<http::response> delete_note_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> delete_note_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     const auto note_id = path_uuid(request, "note_id");
     submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact(
-        [&](db::transaction& tx) { delete_contact_note(tx, by, staff_member_of(who), id, note_id); });
+        [&](db::transaction& tx) { delete_contact_note(tx, by, staff_member_of(viewer), id, note_id); });
     co_return http::response::redirect(student_page_path(id));
 }
 
 // All requests of one action are one transaction, and the form's idempotency key makes a repeat harmless. For several
 // lessons the page first asks for confirmation.
-async::task<http::response> student_lessons_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> student_lessons_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     std::optional<http::response> question;
-    lesson_selection only; // the lesson, if there is only one
+    lesson_selection single_lesson; // the lesson, if there is only one
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request, form::signed_in_limits);
-        const auto call = form_idempotency_key(who, request, submitted);
+        const auto call = form_idempotency_key(viewer, request, submitted);
         lesson_access_input params;
         params.course_id = submitted.id("course");
         params.unlocks = submitted.text("what") == "open";
         const bool resets = submitted.text("what") == "reset";
         params.all = submitted.text_or("all", "") == "on";
-        for (const auto& one : submitted.checked_boxes("lesson-"))
-            params.lessons.insert(validate_number(one, "lesson", 1, INT64_MAX));
+        for (const auto& lesson_id : submitted.checked_boxes("lesson-"))
+            params.lessons.insert(validate_number(lesson_id, "lesson", 1, INT64_MAX));
         if (params.lessons.size() == 1 && !params.all)
-            only = {params.course_id, *params.lessons.begin()};
-        auto by = actor_with_reason(who, request, submitted);
+            single_lesson = {params.course_id, *params.lessons.begin()};
+        auto by = actor_with_reason(viewer, request, submitted);
         by.message_to_student = note_for_student(submitted);
-        const bool is_sure = submitted.text_or("sure", "") == "on";
+        const bool is_confirmed = submitted.text_or("confirmed", "") == "on";
         submitted.reject_unread_fields();
-        require_can_edit(who, params.course_id);
-        if (resets ? !only.lesson_id : params.lessons.empty() && !params.all)
+        require_can_edit(viewer, params.course_id);
+        if (resets ? !single_lesson.lesson_id : params.lessons.empty() && !params.all)
             throw request_error(error_kind::invalid, slug::missing_field, "Select a lesson.", "lesson");
-        if (!is_sure && (params.all || params.lessons.size() > 1)) {
-            question = co_await confirm_lesson_access_page(app, who, id, params, by);
+        if (!is_confirmed && (params.all || params.lessons.size() > 1)) {
+            question = co_await confirm_lesson_access_page(app, viewer, id, params, by);
             co_return;
         }
         co_await app.db.transact([&](db::transaction& tx) {
-            require_visible_student(tx, who, id);
+            require_visible_student(tx, viewer, id);
             return run_idempotent(tx, app.keys, call, [&] {
                 if (resets)
-                    reset_to_rules(
-                        tx, by, require_course(tx, params.course_id, "course").id, {{id, *only.lesson_id}});
+                    reset_to_rules(tx, by, require_course(tx, params.course_id, "course").id,
+                        {{id, *single_lesson.lesson_id}});
                 else
                     request_lesson_access(tx, by, id, params);
                 return stored_response{200, "{}"};
             });
         });
     };
-    const auto error = co_await catch_form_error_text(app.pages, who, work());
+    const auto error = co_await catch_form_error_text(app.pages, viewer, work());
     if (question)
         co_return std::move(*question);
-    if (error.empty() && only.lesson_id)
+    if (error.empty() && single_lesson.lesson_id)
         co_return http::response::redirect(student_page_path(id) +
-                                           "?done=1&course=" + std::to_string(*only.course_id) +
-                                           "&lesson=" + std::to_string(*only.lesson_id));
-    co_return co_await respond_to_student_form(app, who, id, error, only);
+                                           "?done=1&course=" + std::to_string(*single_lesson.course_id) +
+                                           "&lesson=" + std::to_string(*single_lesson.lesson_id));
+    co_return co_await respond_to_student_form(app, viewer, id, error, single_lesson);
 }
 
 // The code, its audit row and its event are one transaction. If a crash follows COMMIT, sending the form
 // again shows the same code.
-async::task<http::response> reset_access_code_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> reset_access_code_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
-    stored_response made;
+    stored_response response;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const auto call = form_idempotency_key(who, request, submitted);
-        const auto by = actor_with_reason(who, request, submitted);
+        const auto call = form_idempotency_key(viewer, request, submitted);
+        const auto by = actor_with_reason(viewer, request, submitted);
         submitted.reject_unread_fields();
-        made = co_await app.db.transact([&](db::transaction& tx) {
-            authorize_code_reset(tx, staff_member_of(who), id);
+        response = co_await app.db.transact([&](db::transaction& tx) {
+            authorize_code_reset(tx, staff_member_of(viewer), id);
             return run_idempotent(tx, app.keys, call,
                 [&] { return access_code_response(rotate_access_code(tx, app.keys, by, id)); });
         });
     };
-    const auto error = co_await catch_form_error_text(app.pages, who, work());
+    const auto error = co_await catch_form_error_text(app.pages, viewer, work());
     if (!error.empty())
-        co_return co_await respond_to_student_form(app, who, id, error);
-    co_return render_access_code_page(app, who, made);
+        co_return co_await respond_to_student_form(app, viewer, id, error);
+    co_return render_access_code_page(app, viewer, response);
 }
 
 // Here and below: sending the form a second time changes nothing.
-async::task<http::response> student_account_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> student_account_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const auto changes = parse_user_changes(submitted, who);
-        const auto by = actor_with_reason(who, request, submitted);
+        const auto changes = parse_user_changes(submitted, viewer);
+        const auto by = actor_with_reason(viewer, request, submitted);
         submitted.reject_unread_fields();
         co_await app.db.transact([&](db::transaction& tx) {
-            authorize_account_edit(tx, staff_member_of(who), id, changes);
+            authorize_account_edit(tx, staff_member_of(viewer), id, changes);
             apply_user_changes(tx, by, id, changes);
         });
     };
-    const auto error = co_await catch_form_error_text(app.pages, who, work());
-    co_return co_await respond_to_student_form(app, who, id, error);
+    const auto error = co_await catch_form_error_text(app.pages, viewer, work());
+    co_return co_await respond_to_student_form(app, viewer, id, error);
 }
 
-async::task<http::response> student_expiry_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> student_expiry_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     student_feedback feedback;
     feedback.error = co_await catch_form_error_text(
-        app.pages, who, submit_student_expiry(app, request, who, feedback.end));
+        app.pages, viewer, submit_student_expiry(app, request, viewer, feedback.end));
     if (feedback.error.empty())
         co_return http::response::redirect(student_page_path(id) + "?done=1");
-    co_return co_await render_student_page(app, who, id, feedback);
+    co_return co_await render_student_page(app, viewer, id, feedback);
 }
 
-async::task<http::response> student_roles_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> student_roles_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    if (!rights_of(who).changes_all)
-        co_return app.pages.error_page(403, reader_of(who));
+    if (!rights_of(viewer).changes_all)
+        co_return app.pages.error_page(403, reader_of(viewer));
     const auto id = path_uuid(request, "id");
     bool is_only_one = false;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const bool gives = submitted.text("what") == "give";
+        const bool assigns = submitted.text("what") == "give";
         const auto role = parse_role_assignment(
             submitted.text("role"), parse_optional_id(submitted.text("course_id"), "course_id"));
-        const auto by = actor_with_reason(who, request, submitted);
+        const auto by = actor_with_reason(viewer, request, submitted);
         submitted.reject_unread_fields();
         is_only_one = co_await app.db.transact([&](db::transaction& tx) {
-            require_visible_student(tx, who, id);
-            if (!gives && role.role == role::admin && is_only_admin(tx, id))
+            require_visible_student(tx, viewer, id);
+            if (!assigns && role.role == role::admin && is_only_admin(tx, id))
                 return true;
-            if (gives)
+            if (assigns)
                 assign_role(tx, app.keys, by, id, role);
             else
                 remove_role(tx, by, id, role);
             return false;
         });
     };
-    auto error = co_await catch_form_error_text(app.pages, who, work());
+    auto error = co_await catch_form_error_text(app.pages, viewer, work());
     if (is_only_one)
-        error =
-            app.pages.text(who.language, say("You cannot remove the only admin. Add another admin first."));
-    co_return co_await respond_to_student_form(app, who, id, error);
+        error = app.pages.text(
+            viewer.language, msg("You cannot remove the only admin. Add another admin first."));
+    co_return co_await respond_to_student_form(app, viewer, id, error);
 }
 
 // Only reads, here and at Stepik. student_account_form links a match, once staff has confirmed that it is the
 // student.
-async::task<http::response> find_on_stepik_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> find_on_stepik_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     auto submitted = submitted_form(request);
     const auto course_id = submitted.id("course");
     submitted.reject_unread_fields();
-    require_can_edit(who, course_id);
+    require_can_edit(viewer, course_id);
     std::string email;
     stepik::application application;
     co_await app.db.snapshot([&](db::transaction& tx) {
-        const auto student = require_visible_student(tx, who, id);
-        if (!may_edit_sign_in_methods(who, student))
+        const auto student = require_visible_student(tx, viewer, id);
+        if (!may_edit_sign_in_methods(viewer, student))
             throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "id");
         email = student.user.email;
         application.course_id = course_id;
@@ -560,12 +565,12 @@ async::task<http::response> find_on_stepik_form(gateway& app, http::request& req
     student_feedback feedback;
     feedback.found = std::move(search_result.people);
     if (search_result.error)
-        feedback.error = app.pages.text(who.language, problem_message(*search_result.error));
+        feedback.error = app.pages.text(viewer.language, problem_message(*search_result.error));
     else if (feedback.found.empty())
-        feedback.error = app.pages.text(who.language,
-            say("No student with the email address {email} was found in this Stepik course."),
+        feedback.error = app.pages.text(viewer.language,
+            msg("No student with the email address {email} was found in this Stepik course."),
             {{"email", email}});
-    co_return co_await render_student_page(app, who, id, feedback);
+    co_return co_await render_student_page(app, viewer, id, feedback);
 }
 
 } // namespace coursegate::web_gateway

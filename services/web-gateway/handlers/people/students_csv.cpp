@@ -38,32 +38,35 @@ struct students_download
 std::vector<std::string> students_csv_header(const page_translator& tr)
 {
     std::vector<std::string> out;
-    for (const auto title : {say("Name"), say("Email"), say("Stepik ID"), say("Course"),
-             say("Lessons passed"), say("Lessons with tasks"), say("Passed, %"), say("Next lesson"),
-             say("Lessons unlocked"), say("Joined"), say("Last seen on Stepik"), say("Left the course"),
-             say("Individual access end date"), say("Course closed for the student")})
+    for (const auto title : {msg("Name"), msg("Email"), msg("Stepik ID"), msg("Course"),
+             msg("Lessons passed"), msg("Lessons with tasks"), msg("Passed, %"), msg("Next lesson"),
+             msg("Lessons unlocked"), msg("Joined"), msg("Last seen on Stepik"), msg("Left the course"),
+             msg("Individual access end date"), msg("Course closed for the student")})
         out.push_back(tr.text(title));
     return out;
 }
 
 // Numbers are whole and days are ISO dates: every spreadsheet reads them so, in any country.
 std::vector<std::string> student_csv_row(
-    const students_download& download, const student_list_item& student, const course_progress& in)
+    const students_download& download, const student_list_item& student, const course_progress& progress)
 {
     std::vector<std::string> out{student.name, display_email(student.email)};
-    if (!in.course_id || !student.is_contact) {
+    if (!progress.course_id || !student.is_contact) {
         out.resize(14);
         return out;
     }
     const auto day = [&](const std::optional<base::time_point>& time) {
         return time ? format_iso_date(*time, download.seen_by) : std::string();
     };
-    out.insert(out.end(),
-        {in.stepik_user_id ? std::to_string(*in.stepik_user_id) : std::string(),
-            download.titles.at(*in.course_id), std::to_string(in.passed), std::to_string(in.lessons),
-            std::to_string(in.lessons == 0 ? 0 : 100 * in.passed / in.lessons), in.next_lesson,
-            std::to_string(in.open_lessons), day(in.joined_at), day(in.last_viewed), day(in.left_at),
-            in.own_end ? day(texts::within_last_day(*in.own_end)) : std::string(), day(in.closed_at)});
+    out.insert(
+        out.end(), {progress.stepik_user_id ? std::to_string(*progress.stepik_user_id) : std::string(),
+                       download.titles.at(*progress.course_id), std::to_string(progress.passed),
+                       std::to_string(progress.lessons),
+                       std::to_string(progress.lessons == 0 ? 0 : 100 * progress.passed / progress.lessons),
+                       progress.next_lesson, std::to_string(progress.open_lessons), day(progress.joined_at),
+                       day(progress.last_viewed), day(progress.left_at),
+                       progress.own_end ? day(texts::within_last_day(*progress.own_end)) : std::string(),
+                       day(progress.closed_at)});
     return out;
 }
 
@@ -77,10 +80,10 @@ async::task<csv_chunk> next_students_chunk(gateway& app, std::shared_ptr<student
     const student_list_filter chunk{
         std::vector<base::uuid>(first, remaining.end()), download->filter.search, {}, students_per_chunk};
     remaining.erase(first, remaining.end());
-    const bool are_strangers = download->filter.is_without_account;
+    const bool is_without_account = download->filter.is_without_account;
     std::vector<student_list_item> people;
     auto body = [&](db::transaction& tx) {
-        people = are_strangers
+        people = is_without_account
                      ? list_students_without_account(tx, courses, download->after, students_per_chunk)
                      : list_students(tx, download->scope, courses, chunk);
         return load_students_progress(tx, people, courses);
@@ -93,7 +96,7 @@ async::task<csv_chunk> next_students_chunk(gateway& app, std::shared_ptr<student
     for (const auto& row : rows)
         out.rows +=
             csv.format_row(student_csv_row(*download, people.at(static_cast<std::size_t>(row.person)), row));
-    out.is_last = are_strangers ? std::ssize(people) < students_per_chunk : remaining.empty();
+    out.is_last = is_without_account ? std::ssize(people) < students_per_chunk : remaining.empty();
     if (!people.empty())
         download->after = people.back().stepik_user_id;
     co_return out;
@@ -102,15 +105,15 @@ async::task<csv_chunk> next_students_chunk(gateway& app, std::shared_ptr<student
 // The audit rows are committed before the first byte: one for each course, so that its author sees who has taken its
 // students. An error afterwards aborts the download.
 async::task<http::response> stream_students_csv(
-    gateway& app, const visitor& who, const actor& by, std::shared_ptr<students_download> download)
+    gateway& app, const visitor& viewer, const actor& by, std::shared_ptr<students_download> download)
 {
     site::audience people;
     auto choose = [&](db::transaction& tx) {
         if (const auto listed =
-                site::find_audience(tx, who, download->filter.audience, site::audience_use::list))
+                site::find_audience(tx, viewer, download->filter.audience, site::audience_use::list))
             site::require_can_export(
-                who, right::students, {listed->courses().begin(), listed->courses().end()});
-        people = site::require_audience(tx, who, download->filter.audience, site::audience_use::download);
+                viewer, right::students, {listed->courses().begin(), listed->courses().end()});
+        people = site::require_audience(tx, viewer, download->filter.audience, site::audience_use::download);
         if (!download->filter.is_without_account)
             download->remaining = without_test_accounts(tx, site::load_audience_ids(tx, people));
     };
@@ -119,14 +122,14 @@ async::task<http::response> stream_students_csv(
         co_await app.db.snapshot(choose);
     }
     // The audience's own permission, such as `sales`, shows the names in its courses.
-    auto may = rights_of(who, right::students);
-    may.own.insert(people.courses().begin(), people.courses().end());
-    download->scope = {may.sees_all, {may.own.begin(), may.own.end()}, download->staff.name};
+    auto may = rights_of(viewer, right::students);
+    may.own_courses.insert(people.courses().begin(), people.courses().end());
+    download->scope = {may.sees_all, {may.own_courses.begin(), may.own_courses.end()}, download->staff.name};
     co_await app.db.transact([&](db::transaction& tx) {
         nlohmann::json table{{"table", "progress"}};
         if (!download->filter.audience.terms.empty())
             table["audience"] = site::to_string(download->filter.audience.terms);
-        for (const auto& c : list_visible_courses(tx, rights_of(who, right::students)))
+        for (const auto& c : list_visible_courses(tx, rights_of(viewer, right::students)))
             if (std::ranges::binary_search(people.courses(), c.id))
                 download->titles[c.id] = c.name();
         for (const auto id : people.courses())
@@ -142,24 +145,24 @@ async::task<http::response> stream_students_csv(
 
 } // namespace
 
-async::task<http::response> download_students_csv(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> download_students_csv(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto download = std::make_shared<students_download>(
-        students_download{parse_contact_filter(query), staff_member_of(who), reader_of(who)});
+        students_download{parse_contact_filter(query), staff_member_of(viewer), reader_of(viewer)});
     query.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_return co_await stream_students_csv(app, who, by, download);
+    const auto by = viewer.as_actor(request);
+    co_return co_await stream_students_csv(app, viewer, by, download);
 }
 
 async::task<http::response> students_csv_route(gateway& app, api_call& call)
 {
     query_reader query(call.request);
     const auto download = std::make_shared<students_download>(
-        students_download{parse_contact_filter(query), call.staff, reader_of(call.who)});
+        students_download{parse_contact_filter(query), call.staff, reader_of(call.viewer)});
     download->seen_by.language = response_language(call.request, query.language(), "en");
     query.reject_unread_fields();
-    co_return co_await stream_students_csv(app, call.who, call.by, download);
+    co_return co_await stream_students_csv(app, call.viewer, call.by, download);
 }
 
 } // namespace coursegate::web_gateway

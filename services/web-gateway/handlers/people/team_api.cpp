@@ -40,7 +40,7 @@ std::set<right> parse_body_permissions(api_call& call)
 {
     body_reader body(call.request);
     const auto names = body.optional_texts("permissions");
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     return parse_permissions(names.value_or(std::vector<std::string>()));
 }
@@ -52,7 +52,7 @@ async::task<http::response> run_team_removal(gateway& app, api_call& call,
     const auto course_id = path_id(call.request, "course_id");
     const auto id = path_uuid(call.request, "id");
     body_reader body(call.request);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         take(tx, call.by, course_id, id);

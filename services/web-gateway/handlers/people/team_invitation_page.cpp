@@ -17,23 +17,23 @@ std::string team_invitation_path(const std::string& token)
     return "/team-invitations/" + token;
 }
 
-async::task<http::response> team_invitation_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> team_invitation_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto token_hash = base::sha256(request.path_parameters.at("secret_code"));
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     auto data = co_await app.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out;
         const auto found = find_team_invitation(tx, token_hash);
-        const bool is_in = found && is_course_staff(tx, found->course_id, who.user_id);
+        const bool is_member = found && is_course_staff(tx, found->course_id, viewer.user_id);
         const bool is_open = found && !found->accepted_by;
-        const bool waits =
-            found && !is_open && found->accepted_by->user_id == who.user_id && !found->is_approved_by_owner;
-        out["has_ended"] = !is_in && !is_open && !waits;
+        const bool waits = found && !is_open && found->accepted_by->user_id == viewer.user_id &&
+                           !found->is_approved_by_owner;
+        out["has_ended"] = !is_member && !is_open && !waits;
         if (out["has_ended"] == true)
             return out;
         out["course_title"] = require_course(tx, found->course_id, "course").name();
         out["explained"] = permission_descriptions(tr, found->permissions);
-        out[is_in ? "is_in" : waits ? "waits" : "is_open"] = true;
+        out[is_member ? "is_in" : waits ? "waits" : "is_open"] = true;
         return out;
     });
     data["here"] = request.path;
@@ -43,22 +43,22 @@ async::task<http::response> team_invitation_page(gateway& app, http::request& re
 
 // One transaction, with the owner's notification in the outbox. Sending the form again changes nothing.
 async::task<http::response> accept_team_invitation_form(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
     submitted_form(request).reject_unread_fields();
     const auto token = request.path_parameters.at("secret_code");
-    const auto here = team_invitation_path(base::percent_encode(token));
-    auto elsewhere = co_await redirect_if_delegated_session(app, who, here);
+    const auto invitation_path = team_invitation_path(base::percent_encode(token));
+    auto elsewhere = co_await redirect_if_delegated_session(app, viewer, invitation_path);
     if (elsewhere)
         co_return std::move(*elsewhere);
     const auto token_hash = base::sha256(token);
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         const auto found = find_team_invitation(tx, token_hash);
-        if (found && !is_course_staff(tx, found->course_id, who.user_id))
-            accept_team_invitation(tx, by, token_hash, who.user_id);
+        if (found && !is_course_staff(tx, found->course_id, viewer.user_id))
+            accept_team_invitation(tx, by, token_hash, viewer.user_id);
     });
-    co_return http::response::redirect(here);
+    co_return http::response::redirect(invitation_path);
 }
 
 } // namespace coursegate::web_gateway

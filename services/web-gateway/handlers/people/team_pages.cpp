@@ -85,170 +85,170 @@ void add_members_and_invitations(
 }
 
 async::task<http::response> render_team_page(
-    gateway& app, const visitor& who, std::int64_t id, team_feedback feedback)
+    gateway& app, const visitor& viewer, std::int64_t id, team_feedback feedback)
 {
     const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
-        const auto seller = find_team_seller(tx, id, who.user_id);
+        const auto seller = find_team_seller(tx, id, viewer.user_id);
         return team_view{require_course(tx, id, "course"), seller.has_value(),
             list_team_members(tx, id, seller), list_pending_team_invitations(tx, id),
             load_course_summary(tx, id), list_author_names(tx, id)};
     });
-    const page_translator tr(app.pages, who);
-    auto data = course_header_json(app, view.course, view.summary, "team", who);
+    const page_translator tr(app.pages, viewer);
+    auto data = course_header_json(app, view.course, view.summary, "team", viewer);
     data["done"] = feedback.done;
     data["wrong"] = feedback.error;
-    if (rights_of(who, right::owner).can_view(id))
+    if (rights_of(viewer, right::owner).can_view(id))
         add_members_and_invitations(data, tr, view, feedback);
     for (const auto& member : view.members)
-        if (member.user_id == who.user_id)
+        if (member.user_id == viewer.user_id)
             data["own_rank"] = {{"explained", permission_descriptions(tr, member.permissions)},
                 {"has_joined", member.has_joined}};
     co_return render_admin_page(
-        app, who, "/admin/courses", "course_team", std::move(data), feedback.error.empty() ? 200 : 422);
+        app, viewer, "/admin/courses", "course_team", std::move(data), feedback.error.empty() ? 200 : 422);
 }
 
-std::int64_t require_managed_course(const http::request& request, const visitor& who)
+std::int64_t require_managed_course(const http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     return id;
 }
 
-http::response redirect_to_team(std::int64_t id, const std::string& done)
+http::response redirect_to_team(std::int64_t id, const std::string& outcome)
 {
-    return http::response::redirect(path_of_course(id) + "/team?done=" + done);
+    return http::response::redirect(path_of_course(id) + "/team?done=" + outcome);
 }
 
-std::string_view team_action_message(const std::string& done)
+std::string_view team_action_message(const std::string& outcome)
 {
-    if (done == "confirm")
-        return say("Team member added.");
-    if (done == "withdraw")
-        return say("Invitation revoked.");
-    if (done == "remove")
-        return say("Team member removed.");
-    return done == "nothing" ? say("This invitation is no longer valid.") : say("Saved.");
+    if (outcome == "confirm")
+        return msg("Team member added.");
+    if (outcome == "withdraw")
+        return msg("Invitation revoked.");
+    if (outcome == "remove")
+        return msg("Team member removed.");
+    return outcome == "nothing" ? msg("This invitation is no longer valid.") : msg("Saved.");
 }
 
 } // namespace
 
-async::task<http::response> team_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> team_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     team_feedback feedback;
     if (const auto done = request.query.get("done"))
-        feedback.done = app.pages.text(who.language, team_action_message(*done));
-    co_return co_await render_team_page(app, who, id, feedback);
+        feedback.done = app.pages.text(viewer.language, team_action_message(*done));
+    co_return co_await render_team_page(app, viewer, id, feedback);
 }
 
 // One transaction stores the invitation, its audit row and the encrypted response, so sending the form twice
 // shows the same link.
-async::task<http::response> team_invite_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> team_invite_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto id = require_managed_course(request, who);
+    const auto id = require_managed_course(request, viewer);
     auto submitted = submitted_form(request);
-    const auto sent = form_idempotency_key(who, request, submitted);
+    const auto sent = form_idempotency_key(viewer, request, submitted);
     const auto names = submitted.checked_boxes("right-");
     submitted.reject_unread_fields();
     const auto token = generate_token();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     course course;
     course_summary summary;
-    stored_response made;
+    stored_response response;
     auto body = [&](db::transaction& tx) {
         course = require_course(tx, id, "course");
         summary = load_course_summary(tx, id);
-        made = run_idempotent(tx, app.keys, sent, [&] {
-            invite_to_team(tx, by, who.user_id, id, parse_permissions(names), base::sha256(token));
+        response = run_idempotent(tx, app.keys, sent, [&] {
+            invite_to_team(tx, by, viewer.user_id, id, parse_permissions(names), base::sha256(token));
             return json_response(201, {{"link", app.urls.site + team_invitation_path(token)}});
         });
     };
     team_feedback feedback;
     feedback.selected = permissions_from_names(names);
-    feedback.error = co_await catch_form_error_text(app.pages, who, app.db.transact(body));
+    feedback.error = co_await catch_form_error_text(app.pages, viewer, app.db.transact(body));
     if (!feedback.error.empty())
-        co_return co_await render_team_page(app, who, id, feedback);
+        co_return co_await render_team_page(app, viewer, id, feedback);
 
-    const page_translator tr(app.pages, who);
-    const auto link = nlohmann::json::parse(made.body).at("link").get<std::string>();
+    const page_translator tr(app.pages, viewer);
+    const auto link = nlohmann::json::parse(response.body).at("link").get<std::string>();
     const auto text =
-        tr.text(say("Join my team for “{course}”. Open this link within two days, sign in, and accept the "
+        tr.text(msg("Join my team for “{course}”. Open this link within two days, sign in, and accept the "
                     "invitation:"),
             {{"course", course.name()}});
-    auto data = course_header_json(app, course, summary, "team", who);
+    auto data = course_header_json(app, course, summary, "team", viewer);
     data["link"] = link;
     data["in_short"] = permissions_summary(tr, *feedback.selected);
-    data["letter"] = "mailto:?subject=" + base::percent_encode(tr.text(say("Team invitation"))) +
+    data["letter"] = "mailto:?subject=" + base::percent_encode(tr.text(msg("Team invitation"))) +
                      "&body=" + base::percent_encode(text + "\r\n" + link);
     data["copies"] = true;
-    co_return render_admin_page(app, who, "/admin/courses", "team_link", std::move(data));
+    co_return render_admin_page(app, viewer, "/admin/courses", "team_link", std::move(data));
 }
 
 // One transaction, with the notification in the outbox. Sending the form again finds no open invitation.
 async::task<http::response> review_team_invitation_form(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto id = require_managed_course(request, who);
+    const auto id = require_managed_course(request, viewer);
     const auto invitation_id = path_uuid(request, "id");
     auto f = submitted_form(request);
-    const auto what = f.text("what");
+    const auto action = f.text("what");
     f.reject_unread_fields();
-    if (site::validate_one_of(what, "what", {"confirm", "withdraw"}) == "confirm")
-        require_fresh_sign_in(who);
-    const auto by = who.as_actor(request);
+    if (site::validate_one_of(action, "what", {"confirm", "withdraw"}) == "confirm")
+        require_fresh_sign_in(viewer);
+    const auto by = viewer.as_actor(request);
     bool was_open = false;
     auto body = [&](db::transaction& tx) {
-        was_open = what == "confirm" ? confirm_team_invitation(tx, by, who.user_id, id, invitation_id)
-                                     : revoke_team_invitation(tx, by, id, invitation_id);
+        was_open = action == "confirm" ? confirm_team_invitation(tx, by, viewer.user_id, id, invitation_id)
+                                       : revoke_team_invitation(tx, by, id, invitation_id);
     };
     team_feedback feedback;
-    feedback.error = co_await catch_form_error_text(app.pages, who, app.db.transact(body));
+    feedback.error = co_await catch_form_error_text(app.pages, viewer, app.db.transact(body));
     if (!feedback.error.empty())
-        co_return co_await render_team_page(app, who, id, feedback);
-    co_return redirect_to_team(id, was_open ? what : "nothing");
+        co_return co_await render_team_page(app, viewer, id, feedback);
+    co_return redirect_to_team(id, was_open ? action : "nothing");
 }
 
 // One transaction. Sending the form again changes nothing.
-async::task<http::response> team_member_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> team_member_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto id = require_managed_course(request, who);
+    const auto id = require_managed_course(request, viewer);
     const auto user_id = path_uuid(request, "id");
     auto submitted = submitted_form(request);
-    const auto what = submitted.text("what");
+    const auto action = submitted.text("what");
     const auto names = submitted.checked_boxes("right-");
     submitted.reject_unread_fields();
-    if (site::validate_one_of(what, "what", {"save", "remove"}) == "save")
-        require_fresh_sign_in(who);
-    const auto by = who.as_actor(request);
+    if (site::validate_one_of(action, "what", {"save", "remove"}) == "save")
+        require_fresh_sign_in(viewer);
+    const auto by = viewer.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        if (what == "save")
+        if (action == "save")
             set_member_permissions(
-                tx, by, who.user_id, id, user_id, parse_permissions(names), non_member_policy::reject);
+                tx, by, viewer.user_id, id, user_id, parse_permissions(names), non_member_policy::reject);
         else
             remove_team_member(tx, by, id, user_id);
     };
     team_feedback feedback;
     feedback.selected = permissions_from_names(names);
     feedback.member = user_id;
-    feedback.error = co_await catch_form_error_text(app.pages, who, app.db.transact(body));
+    feedback.error = co_await catch_form_error_text(app.pages, viewer, app.db.transact(body));
     if (!feedback.error.empty())
-        co_return co_await render_team_page(app, who, id, feedback);
-    co_return redirect_to_team(id, what);
+        co_return co_await render_team_page(app, viewer, id, feedback);
+    co_return redirect_to_team(id, action);
 }
 
 // One transaction.
-async::task<http::response> leave_team_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> leave_team_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_view(who, id);
+    require_can_view(viewer, id);
     submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_await app.db.transact([&](db::transaction& tx) { remove_team_member(tx, by, id, who.user_id); });
-    const page_translator tr(app.pages, who);
-    const auto farewell = app.pages.message_page(tr.text(say("You have left the team")),
-        tr.text(say("To rejoin, ask the author for a new invitation.")), "/dashboard", tr.seen_by);
-    co_return app.pages.wrap_in_layout(farewell, {}, tr.seen_by);
+    const auto by = viewer.as_actor(request);
+    co_await app.db.transact([&](db::transaction& tx) { remove_team_member(tx, by, id, viewer.user_id); });
+    const page_translator tr(app.pages, viewer);
+    const auto left_page = app.pages.message_page(tr.text(msg("You have left the team")),
+        tr.text(msg("To rejoin, ask the author for a new invitation.")), "/dashboard", tr.seen_by);
+    co_return app.pages.wrap_in_layout(left_page, {}, tr.seen_by);
 }
 
 } // namespace coursegate::web_gateway

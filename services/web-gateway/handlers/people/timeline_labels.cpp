@@ -11,11 +11,11 @@
 namespace coursegate::web_gateway {
 namespace {
 
-std::string timeline_event_label(const page_translator& tr, const std::string& what)
+std::string timeline_event_label(const page_translator& tr, const std::string& action)
 {
-    if (const auto title = events::title_of(what); !title.empty())
+    if (const auto title = events::title_of(action); !title.empty())
         return tr.text(title);
-    return audit_action_label(tr, what);
+    return audit_action_label(tr, action);
 }
 
 } // namespace
@@ -33,10 +33,10 @@ nlohmann::json timeline_item_json(const page_translator& tr, const timeline_item
     out["when"] = tr.format_time(item.at);
     out["lesson"] = !item.lesson_title.empty() ? item.lesson_title
                     : item.lesson_id           ? std::to_string(*item.lesson_id)
-                    : item.lessons > 1 ? tr.plural(say("{n} lesson"), say("{n} lessons"), item.lessons)
+                    : item.lessons > 1 ? tr.plural(msg("{n} lesson"), msg("{n} lessons"), item.lessons)
                                        : std::string();
     if (item.access_until)
-        out["lesson"] = tr.text(say("ends {date}"), {{"date", tr.format_last_day(*item.access_until)}});
+        out["lesson"] = tr.text(msg("ends {date}"), {{"date", tr.format_last_day(*item.access_until)}});
     out["who"] = audit_actor_label(tr, item.actor);
     out["why"] = item.action == "grant_failed" ? translate(tr, faults::describe_boomstream_error(item.reason))
                                                : audit_reason_text(tr, item.reason);

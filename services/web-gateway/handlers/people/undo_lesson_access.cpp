@@ -17,14 +17,14 @@ std::string describe_batch(const page_translator& tr, const undoable_batch& batc
 {
     const values args{{"whom", name_or_email("", batch.email)}, {"when", tr.time_ago(batch.at)}};
     if (!batch.opens)
-        return tr.plural(say("{n} lesson was locked manually for {whom}, {when}."),
-            say("{n} lessons were locked manually for {whom}, {when}."), batch.lessons, args);
-    auto out = tr.plural(say("{n} lesson was unlocked manually for {whom}, {when}."),
-        say("{n} lessons were unlocked manually for {whom}, {when}."), batch.lessons, args);
+        return tr.plural(msg("{n} lesson was locked manually for {whom}, {when}."),
+            msg("{n} lessons were locked manually for {whom}, {when}."), batch.lessons, args);
+    auto out = tr.plural(msg("{n} lesson was unlocked manually for {whom}, {when}."),
+        msg("{n} lessons were unlocked manually for {whom}, {when}."), batch.lessons, args);
     if (batch.is_course_paused)
-        out += " " + tr.text(say("New videos play only after you resume the course."));
+        out += " " + tr.text(msg("New videos play only after you resume the course."));
     else if (batch.lacks_video)
-        out += " " + tr.text(say("A lesson without a video has nothing to play until you add one."));
+        out += " " + tr.text(msg("A lesson without a video has nothing to play until you add one."));
     return out;
 }
 
@@ -34,25 +34,25 @@ nlohmann::json undoable_batches_json(const page_translator& tr, const std::vecto
 {
     auto out = nlohmann::json::array();
     for (const auto& batch : all) {
-        nlohmann::json one;
-        one["batch_id"] = base::to_string(batch.batch_id);
-        one["what_was_done"] = describe_batch(tr, batch);
-        out.push_back(std::move(one));
+        nlohmann::json item;
+        item["batch_id"] = base::to_string(batch.batch_id);
+        item["what_was_done"] = describe_batch(tr, batch);
+        out.push_back(std::move(item));
     }
     return out;
 }
 
 // A crash before COMMIT undoes nothing; after COMMIT boomstream-grant gets the request. Pressed twice or too
 // late, there is nothing to undo, and the page shows the current state.
-async::task<http::response> undo_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> undo_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
     const auto from = safe_redirect_path(f.text("from"));
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     bool is_done = true;
-    auto body = [&](db::transaction& tx) { undo_access_batch(tx, by, rights_of(who), id); };
+    auto body = [&](db::transaction& tx) { undo_access_batch(tx, by, rights_of(viewer), id); };
     try {
         co_await app.db.transact(body);
     }

@@ -14,6 +14,6 @@ namespace coursegate::web_gateway {
 nlohmann::json undoable_batches_json(const page_translator& tr, const std::vector<undoable_batch>& all);
 
 // POST /admin/undo/{id}
-async::task<http::response> undo_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> undo_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -18,7 +18,7 @@ namespace {
 // What erasure does to each part of a person's data export. Other daemons erase their own data.
 std::string_view describe_retention(const std::string& part)
 {
-    static const std::map<std::string, std::string_view> known{
+    static const std::map<std::string, std::string_view> labels{
         {"enrollments", "retained while Stepik lists them"},
         {"progress", "retained while Stepik lists it"},
         {"grants", "revoked, including in Boomstream, and retained anonymously"},
@@ -31,8 +31,8 @@ std::string_view describe_retention(const std::string& part)
     };
     static constexpr std::string_view gone =
         "deleted; legally required records are retained anonymously, and sanctions and used quotas for a year";
-    const auto found = known.find(part);
-    return found == known.end() ? gone : found->second;
+    const auto found = labels.find(part);
+    return found == labels.end() ? gone : found->second;
 }
 
 nlohmann::json stored_data_summary(const nlohmann::json& all)
@@ -54,20 +54,20 @@ async::task<http::response> erase_user_route(gateway& app, api_call& call)
     const auto id = path_uuid(call.request, "id");
     body_reader body(call.request);
     const bool is_dry = body.optional_flag("dry_run").value_or(false);
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_student(tx, scope_of(call.staff), id);
         if (is_only_admin(tx, id))
             throw request_error(error_kind::conflict, slug::forbidden,
                 "This is the only admin. Add another admin first.", "id");
-        if (contains_personal_data(tx, id, *call.by.why))
+        if (contains_personal_data(tx, id, *call.by.reason))
             throw invalid("reason",
                 "The reason is retained, so it must not contain the name or email address of the user.");
         nlohmann::json out{{"user_id", base::to_string(id)}, {"dry_run", is_dry}};
         out["stored_data"] = stored_data_summary(nlohmann::json::parse(export_personal_data(tx, id)));
         if (!is_dry) {
-            queue_security_alert(tx, id, security_change::changed, say("Your account was deleted"));
+            queue_security_alert(tx, id, security_change::changed, msg("Your account was deleted"));
             delete_account(tx, call.by, id);
         }
         return json_response(200, out);

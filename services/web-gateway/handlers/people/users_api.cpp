@@ -25,11 +25,11 @@ namespace {
 constexpr std::size_t max_lessons_per_response = 1000;
 
 // A generated code appears only in this response.
-nlohmann::json created_user_json(const created_user& made)
+nlohmann::json created_user_json(const created_user& created)
 {
-    auto out = json_of(made.user);
-    if (made.generated_code)
-        out["boom_code"] = made.generated_code->expose();
+    auto out = json_of(created.user);
+    if (created.generated_code)
+        out["boom_code"] = created.generated_code->expose();
     return out;
 }
 
@@ -52,9 +52,9 @@ nlohmann::json lessons_json(const student_snapshot& snapshot, const student_cour
     out["lessons"] = nlohmann::json::array();
     for_each_lesson(snapshot, enrolled_course, [&](const visible_lesson& lesson) {
         out["lessons"].push_back({{"lesson_id", lesson.trail.lesson.id}, {"title", lesson.trail.lesson.title},
-            {"state", json_of(lesson.seen)}, {"stage", to_string(lesson.at)},
-            {"unlock_not_before", json_of(lesson.trail.current_verdict.not_before)},
-            {"sentence", explain_access(tr, lesson.trail, lesson.at, day).sentence}});
+            {"state", json_of(lesson.state)}, {"stage", to_string(lesson.stage)},
+            {"unlock_not_before", json_of(lesson.trail.verdict.not_before)},
+            {"sentence", explain_access(tr, lesson.trail, lesson.stage, day).sentence}});
     });
     return out;
 }
@@ -62,14 +62,14 @@ nlohmann::json lessons_json(const student_snapshot& snapshot, const student_cour
 nlohmann::json timeline_entry_json(const timeline_item& item)
 {
     return {{"at", base::to_iso8601(item.at)}, {"action", item.action},
-        {"actor", item.by_somebody ? nlohmann::json(item.actor) : nlohmann::json()}, {"reason", item.reason},
+        {"actor", item.is_audit_row ? nlohmann::json(item.actor) : nlohmann::json()}, {"reason", item.reason},
         {"course_id", json_of(item.course_id)}, {"lesson_id", json_of(item.lesson_id)}};
 }
 
 // "1767323045678901.1.4711"
 std::string encode_timeline_cursor(const timeline_item& item)
 {
-    return std::to_string(item.at.time_since_epoch().count()) + (item.by_somebody ? ".1." : ".0.") +
+    return std::to_string(item.at.time_since_epoch().count()) + (item.is_audit_row ? ".1." : ".0.") +
            std::to_string(item.id);
 }
 
@@ -84,7 +84,7 @@ std::optional<timeline_cursor> parse_timeline_cursor(const std::optional<std::st
     const auto number = [](std::string_view text) { return validate_number(text, "cursor", 0, INT64_MAX); };
     timeline_cursor out;
     out.at = base::time_point(base::duration(number(std::string_view(*cursor).substr(0, first))));
-    out.by_somebody = std::string_view(*cursor).substr(first + 1, second - first - 1) == "1";
+    out.is_audit_row = std::string_view(*cursor).substr(first + 1, second - first - 1) == "1";
     out.id = number(std::string_view(*cursor).substr(second + 1));
     return out;
 }
@@ -179,7 +179,7 @@ async::task<http::response> request_lesson_access_route(gateway& app, api_call& 
     params.all = body.optional_flag("all").value_or(false);
     for (const auto lesson : body.optional_integers("lessons", max_lessons_per_response))
         params.lessons.insert(validate_id(lesson, "lessons"));
-    call.by.why = body.reason();
+    call.by.reason = body.reason();
     call.by.message_to_student = body.note_for_student();
     body.reject_unread_fields();
     if (params.all == !params.lessons.empty())
@@ -189,15 +189,15 @@ async::task<http::response> request_lesson_access_route(gateway& app, api_call& 
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_can_edit(call.staff.rights, params.course_id);
         require_student(tx, scope_of(call.staff), id);
-        const auto made = request_lesson_access(tx, call.by, id, params);
+        const auto batch = request_lesson_access(tx, call.by, id, params);
         nlohmann::json out;
-        out["undo"] = "/v1/undo/" + base::to_string(made.batch_id);
+        out["undo"] = "/v1/undo/" + base::to_string(batch.batch_id);
         out["requests"] = nlohmann::json::array();
-        for (const auto& [lesson_id, request_id] : made.requests) {
-            nlohmann::json one;
-            one["lesson_id"] = lesson_id;
-            one["request_id"] = base::to_string(request_id);
-            out["requests"].push_back(std::move(one));
+        for (const auto& [lesson_id, request_id] : batch.requests) {
+            nlohmann::json item;
+            item["lesson_id"] = lesson_id;
+            item["request_id"] = base::to_string(request_id);
+            out["requests"].push_back(std::move(item));
         }
         return json_response(202, out);
     });
@@ -249,7 +249,7 @@ async::task<http::response> update_user_route(gateway& app, api_call& call)
     if (changes.phone && *changes.phone)
         **changes.phone = validate_phone(**changes.phone, "phone");
     changes.locale = body.optional_text("locale", validate_locale);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     if (changes.empty())
         throw request_error(error_kind::invalid, slug::missing_field,
@@ -267,7 +267,7 @@ async::task<http::response> rotate_access_code_route(gateway& app, api_call& cal
 {
     const auto id = path_uuid(call.request, "id");
     body_reader body(call.request);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
 
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {

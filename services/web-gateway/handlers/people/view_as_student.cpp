@@ -20,26 +20,26 @@ namespace coursegate::web_gateway {
 
 // A POST, because the view is audited. The page's own forms are left out; they would not work, because they
 // carry no session of the student.
-async::task<http::response> view_as_student_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> view_as_student_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     auto f = submitted_form(request);
     const auto course_id = f.text_if_sent("course") ? std::optional(f.id("course")) : std::nullopt;
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto found = co_await app.db.transact([&](db::transaction& tx) {
-        auto out = require_student(tx, scope_of(staff_member_of(who)), id);
+        auto out = require_student(tx, scope_of(staff_member_of(viewer)), id);
         write_audit(tx, by, "user.impersonate", audit_user_name(id), nullptr, nullptr);
         return out;
     });
-    auto seen_by = reader_of(who);
+    auto seen_by = reader_of(viewer);
     seen_by.language = found.user.locale;
     auto course_views = co_await load_dashboard(app, id, seen_by);
     const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
     const auto own_page = app.urls.link_stepik_url(); // would link the viewer's own account
     course_views.link.clear();
     std::erase_if(course_views.courses,
-        [&](const course_view& course) { return !rights_of(who).can_view(course.course_id); });
+        [&](const course_view& course) { return !rights_of(viewer).can_view(course.course_id); });
     select_course(course_views, course_id);
     const auto show_to_staff = [&](lesson_view& lesson) {
         lesson.path = lesson_path(student, lesson.course_id, lesson.lesson_id);

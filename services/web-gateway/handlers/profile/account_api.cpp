@@ -104,10 +104,10 @@ nlohmann::json load_account_json(db::transaction& tx, const base::uuid& user_id)
     out["roles"] = json_of(roles_of(tx, user_id));
     out["identities"] = nlohmann::json::array();
     for (const auto& [provider, shown] : list_identities(tx, user_id)) {
-        nlohmann::json one;
-        one["method"] = name_of(provider);
-        one["account"] = shown;
-        out["identities"].push_back(std::move(one));
+        nlohmann::json item;
+        item["method"] = name_of(provider);
+        item["account"] = shown;
+        out["identities"].push_back(std::move(item));
     }
     out["api_keys"] = nlohmann::json::array();
     for (const auto& k : list_api_keys(tx, user_id))
@@ -115,9 +115,9 @@ nlohmann::json load_account_json(db::transaction& tx, const base::uuid& user_id)
     return out;
 }
 
-stored_response success_or_not_found(bool done)
+stored_response success_or_not_found(bool was_found)
 {
-    if (!done)
+    if (!was_found)
         throw request_error(
             error_kind::not_found, slug::not_found, "Nothing with this ID was found in your account.", "id");
     stored_response out;
@@ -127,23 +127,24 @@ stored_response success_or_not_found(bool done)
 
 } // namespace
 
-async::task<http::response> my_account_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> my_account_route(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader(request).reject_unread_fields();
     const auto out =
-        co_await app.db.snapshot([&](db::transaction& tx) { return load_account_json(tx, who.user_id); });
+        co_await app.db.snapshot([&](db::transaction& tx) { return load_account_json(tx, viewer.user_id); });
     co_return http::response::json(200, out);
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and repeating the
 // request changes nothing more.
-async::task<http::response> update_my_account_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> update_my_account_route(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto changes = parse_account_changes(request);
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await write_idempotently(app, request, by, [&](db::transaction& tx) {
-        lock_user_row(tx, who.user_id);
-        const auto now = load_profile(tx, who.user_id);
+        lock_user_row(tx, viewer.user_id);
+        const auto now = load_profile(tx, viewer.user_id);
         if (!now)
             throw account_deleted_error();
         auto profile = *now;
@@ -151,7 +152,7 @@ async::task<http::response> update_my_account_route(gateway& app, http::request&
         profile.last_name = changes.last_name.value_or(profile.last_name);
         profile.language = changes.locale.value_or(profile.language);
         profile.time_zone = changes.time_zone.value_or(profile.time_zone);
-        auto notifications = load_notification_settings(tx, who.user_id);
+        auto notifications = load_notification_settings(tx, viewer.user_id);
         notifications.by_email = changes.by_email.value_or(notifications.by_email);
         notifications.by_telegram = changes.by_telegram.value_or(notifications.by_telegram);
         notifications.quiet_from = changes.quiet_from.value_or(notifications.quiet_from);
@@ -161,54 +162,56 @@ async::task<http::response> update_my_account_route(gateway& app, http::request&
                 notifications.muted_topics.erase(topic);
             else
                 notifications.muted_topics.insert(topic);
-        save_profile(tx, by, who.user_id, validate_settings(std::move(profile), now->time_zone));
-        save_notification_settings(tx, by, who.user_id, validate_settings(std::move(notifications)));
-        return json_response(200, load_account_json(tx, who.user_id));
+        save_profile(tx, by, viewer.user_id, validate_settings(std::move(profile), now->time_zone));
+        save_notification_settings(tx, by, viewer.user_id, validate_settings(std::move(notifications)));
+        return json_response(200, load_account_json(tx, viewer.user_id));
     });
 }
 
-async::task<http::response> my_sessions_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> my_sessions_route(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto before = query.cursor();
     const auto limit = query.limit(50, 500);
     query.reject_unread_fields();
     const auto found = co_await app.db.transact(
-        [&](db::transaction& tx) { return list_sessions(tx, who.user_id, before, limit + 1); });
+        [&](db::transaction& tx) { return list_sessions(tx, viewer.user_id, before, limit + 1); });
     const auto shape = [&](const listed_session& session) {
         auto out = session_json(session);
-        out["is_current"] = session.session_id == who.session_id;
+        out["is_current"] = session.session_id == viewer.session_id;
         return out;
     };
     const auto cursor = [](const listed_session& session) { return cursor_after(session.session_id); };
     co_return http::response::json(200, list_response("sessions", found, limit, shape, cursor));
 }
 
-async::task<http::response> end_my_sessions_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> end_my_sessions_route(gateway& app, http::request& request, const visitor& viewer)
 {
     body_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await write_idempotently(app, request, by, [&](db::transaction& tx) {
-        return json_response(200, {{"ended", end_all_sessions(tx, by, who.user_id)}});
+        return json_response(200, {{"ended", end_all_sessions(tx, by, viewer.user_id)}});
     });
 }
 
-async::task<http::response> end_my_session_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> end_my_session_route(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     body_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await write_idempotently(app, request, by,
-        [&](db::transaction& tx) { return success_or_not_found(end_session(tx, by, who.user_id, id)); });
+        [&](db::transaction& tx) { return success_or_not_found(end_session(tx, by, viewer.user_id, id)); });
 }
 
-async::task<http::response> revoke_my_api_key_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> revoke_my_api_key_route(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     body_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_return co_await write_idempotently(app, request, by,
-        [&](db::transaction& tx) { return success_or_not_found(revoke_api_key(tx, by, who.user_id, id)); });
+    const auto by = viewer.as_actor(request);
+    co_return co_await write_idempotently(app, request, by, [&](db::transaction& tx) {
+        return success_or_not_found(revoke_api_key(tx, by, viewer.user_id, id));
+    });
 }
 
 } // namespace coursegate::web_gateway

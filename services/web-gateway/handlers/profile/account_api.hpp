@@ -8,14 +8,17 @@
 namespace coursegate::web_gateway {
 
 // GET, PATCH /v1/me
-async::task<http::response> my_account_route(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> update_my_account_route(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> my_account_route(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> update_my_account_route(
+    gateway& app, http::request& request, const visitor& viewer);
 // GET, DELETE /v1/me/sessions: lists the person's sessions, or ends them all.
-async::task<http::response> my_sessions_route(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> end_my_sessions_route(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> my_sessions_route(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> end_my_sessions_route(
+    gateway& app, http::request& request, const visitor& viewer);
 // DELETE /v1/me/sessions/{id}
-async::task<http::response> end_my_session_route(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> end_my_session_route(gateway& app, http::request& request, const visitor& viewer);
 // DELETE /v1/me/api-keys/{id}
-async::task<http::response> revoke_my_api_key_route(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> revoke_my_api_key_route(
+    gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -24,9 +24,9 @@ constexpr std::string_view api_keys_path = "/profile/api-keys";
 constexpr std::size_t max_key_name_length = 100;
 constexpr std::array expiry_day_options{30, 90, 365};
 
-std::vector<slices::api_scope> available_scopes(const visitor& who)
+std::vector<slices::api_scope> available_scopes(const visitor& viewer)
 {
-    return allowed_api_scopes(rights_of(who, right::owner).is_staff(), who.teams);
+    return allowed_api_scopes(rights_of(viewer, right::owner).is_staff(), viewer.teams);
 }
 
 struct api_key_feedback
@@ -41,40 +41,41 @@ nlohmann::json api_key_row_json(const page_translator& tr, const listed_api_key&
     out["key_id"] = base::to_string(key.key_id);
     out["name"] = key.name;
     out["hint"] = key.hint;
-    out["revoke"] = tr.text(say("Revoke {name}"), {{"name", key.name}});
+    out["revoke"] = tr.text(msg("Revoke {name}"), {{"name", key.name}});
     out["may"] = nlohmann::json::array();
     for (const auto& s : all_api_scopes())
         if (key.scopes.contains(s.name))
             out["may"].push_back({{"text", tr.text(s.title)}});
     out["used"] = key.last_used_at
-                      ? tr.text(say("last used {when}"), {{"when", tr.time_ago(*key.last_used_at)}})
-                      : tr.text(say("never used"));
+                      ? tr.text(msg("last used {when}"), {{"when", tr.time_ago(*key.last_used_at)}})
+                      : tr.text(msg("never used"));
     if (key.expires_at)
-        out["until"] = tr.text(key.expired ? say("expired on {day}") : say("expires on {day}"),
+        out["until"] = tr.text(key.expired ? msg("expired on {day}") : msg("expires on {day}"),
             {{"day", tr.format_day(*key.expires_at)}});
     else
-        out["until"] = tr.text(say("never expires"));
+        out["until"] = tr.text(msg("never expires"));
     return out;
 }
 
-nlohmann::json key_form_options(const page_translator& tr, const visitor& who)
+nlohmann::json key_form_options(const page_translator& tr, const visitor& viewer)
 {
     nlohmann::json out;
     out["scopes"] = nlohmann::json::array();
-    for (const auto& s : available_scopes(who))
+    for (const auto& s : available_scopes(viewer))
         out["scopes"].push_back({{"scope", s.name}, {"text", tr.text(s.title)}});
     out["days"] = nlohmann::json::array();
     for (const auto days : expiry_day_options)
-        out["days"].push_back({{"value", days}, {"text", tr.plural(say("{n} day"), say("{n} days"), days)}});
+        out["days"].push_back({{"value", days}, {"text", tr.plural(msg("{n} day"), msg("{n} days"), days)}});
     return out;
 }
 
-async::task<http::response> render_api_keys_page(gateway& app, const visitor& who, api_key_feedback feedback)
+async::task<http::response> render_api_keys_page(
+    gateway& app, const visitor& viewer, api_key_feedback feedback)
 {
     const auto keys =
-        co_await app.db.transact([&](db::transaction& tx) { return list_api_keys(tx, who.user_id); });
-    const page_translator tr(app.pages, who);
-    auto data = key_form_options(tr, who);
+        co_await app.db.transact([&](db::transaction& tx) { return list_api_keys(tx, viewer.user_id); });
+    const page_translator tr(app.pages, viewer);
+    auto data = key_form_options(tr, viewer);
     data["keys"] = nlohmann::json::array();
     for (const auto& k : keys)
         data["keys"].push_back(api_key_row_json(tr, k));
@@ -85,16 +86,16 @@ async::task<http::response> render_api_keys_page(gateway& app, const visitor& wh
     co_return app.pages.render("api_keys", data, tr.seen_by, feedback.error.empty() ? 200 : 422);
 }
 
-new_api_key parse_new_api_key(form& submitted, const visitor& who)
+new_api_key parse_new_api_key(form& submitted, const visitor& viewer)
 {
     new_api_key out;
-    out.user_id = who.user_id;
+    out.user_id = viewer.user_id;
     out.key_id = base::new_uuid();
     out.name = validate_line(submitted.text("name"), "name", max_key_name_length, 1);
-    const auto on_offer = available_scopes(who);
+    const auto on_offer = available_scopes(viewer);
     for (const auto& name : submitted.checked_boxes("scope-")) {
-        const auto is_it = [&name](const slices::api_scope& s) { return s.name == name; };
-        if (std::none_of(on_offer.begin(), on_offer.end(), is_it))
+        const auto has_name = [&name](const slices::api_scope& s) { return s.name == name; };
+        if (std::none_of(on_offer.begin(), on_offer.end(), has_name))
             throw invalid("scope", "Unknown scope.");
         out.scopes.emplace(name);
     }
@@ -107,33 +108,33 @@ new_api_key parse_new_api_key(form& submitted, const visitor& who)
 
 } // namespace
 
-async::task<http::response> api_keys_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> api_keys_page(gateway& app, http::request& request, const visitor& viewer)
 {
     api_key_feedback feedback;
     if (request.query.get("revoked"))
-        feedback.done = app.pages.text(who.language, say("The API key was revoked and no longer works."));
-    co_return co_await render_api_keys_page(app, who, feedback);
+        feedback.done = app.pages.text(viewer.language, msg("The API key was revoked and no longer works."));
+    co_return co_await render_api_keys_page(app, viewer, feedback);
 }
 
 // One transaction stores the key, its audit row and the encrypted response. A crash before COMMIT leaves no
 // key. After COMMIT, sending the form again shows the same key.
-async::task<http::response> create_api_key_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> create_api_key_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    require_fresh_sign_in(who);
-    auto elsewhere = co_await redirect_if_delegated_session(app, who, "/profile/api-keys");
+    require_fresh_sign_in(viewer);
+    auto elsewhere = co_await redirect_if_delegated_session(app, viewer, "/profile/api-keys");
     if (elsewhere)
         co_return std::move(*elsewhere);
-    stored_response made;
+    stored_response response;
     auto work = [&]() -> async::task<void> {
         auto submitted = submitted_form(request);
-        const auto call = form_idempotency_key(who, request, submitted);
-        auto params = parse_new_api_key(submitted, who);
+        const auto call = form_idempotency_key(viewer, request, submitted);
+        auto params = parse_new_api_key(submitted, viewer);
         submitted.reject_unread_fields();
         const auto key = std::string(api_key_prefix) + generate_token();
         params.hint = api_key_hint(key);
         params.key_hash = base::sha256(key);
-        const auto by = who.as_actor(request);
-        made = co_await app.db.transact([&](db::transaction& tx) {
+        const auto by = viewer.as_actor(request);
+        response = co_await app.db.transact([&](db::transaction& tx) {
             return run_idempotent(tx, app.keys, call, [&] {
                 create_api_key(tx, by, params);
                 return json_response(201, {{"key", key}, {"purpose", params.name}});
@@ -141,20 +142,20 @@ async::task<http::response> create_api_key_form(gateway& app, http::request& req
         });
     };
     api_key_feedback feedback;
-    feedback.error = co_await catch_form_error_text(app.pages, who, work());
+    feedback.error = co_await catch_form_error_text(app.pages, viewer, work());
     if (!feedback.error.empty())
-        co_return co_await render_api_keys_page(app, who, feedback);
-    co_return app.pages.render("new_api_key", nlohmann::json::parse(made.body), reader_of(who));
+        co_return co_await render_api_keys_page(app, viewer, feedback);
+    co_return app.pages.render("new_api_key", nlohmann::json::parse(response.body), reader_of(viewer));
 }
 
 // A crash before COMMIT leaves the key valid; sending the form again revokes it.
-async::task<http::response> revoke_api_key_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> revoke_api_key_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto f = submitted_form(request);
     const auto key_id = validate_uuid(f.text("key"), "key");
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_await app.db.transact([&](db::transaction& tx) { revoke_api_key(tx, by, who.user_id, key_id); });
+    const auto by = viewer.as_actor(request);
+    co_await app.db.transact([&](db::transaction& tx) { revoke_api_key(tx, by, viewer.user_id, key_id); });
     co_return http::response::redirect(std::string(api_keys_path) + "?revoked=1");
 }
 

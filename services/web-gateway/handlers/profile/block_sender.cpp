@@ -59,28 +59,28 @@ async::task<http::response> block_sender_form(gateway& app, http::request& reque
     co_return co_await handle_block_request(app, request, token, true);
 }
 
-async::task<http::response> blocked_senders_page(gateway& app, http::request&, const visitor& who)
+async::task<http::response> blocked_senders_page(gateway& app, http::request&, const visitor& viewer)
 {
-    const auto all =
-        co_await app.db.read_once([&](db::transaction& tx) { return list_blocked_courses(tx, who.user_id); });
+    const auto all = co_await app.db.read_once(
+        [&](db::transaction& tx) { return list_blocked_courses(tx, viewer.user_id); });
     nlohmann::json data;
     data["none"] = all.empty();
     data["senders"] = nlohmann::json::array();
     for (const auto& c : all)
         data["senders"].push_back({{"sender", c.sender}, {"course", c.title}});
-    co_return app.pages.render("blocked_senders", data, reader_of(who));
+    co_return app.pages.render("blocked_senders", data, reader_of(viewer));
 }
 
 // One transaction, and idempotent: after a crash, a resent form does the same.
-async::task<http::response> unblock_sender_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> unblock_sender_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto f = submitted_form(request);
     const auto sender = f.text("sender");
     f.reject_unread_fields();
     co_await app.db.transact([&](db::transaction& tx) {
-        for (const auto& c : list_blocked_courses(tx, who.user_id))
+        for (const auto& c : list_blocked_courses(tx, viewer.user_id))
             if (c.sender == sender)
-                unblock_sender(tx, who.user_id, c.sender);
+                unblock_sender(tx, viewer.user_id, c.sender);
     });
     co_return http::response::redirect("/profile/blocked-senders");
 }

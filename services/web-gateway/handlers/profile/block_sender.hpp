@@ -11,7 +11,7 @@ async::task<http::response> block_sender_page(gateway& app, http::request& reque
 async::task<http::response> block_sender_form(gateway& app, http::request& request);
 
 // /profile/blocked-senders: the signed-in person sees the blocked senders, and unblocks one.
-async::task<http::response> blocked_senders_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> unblock_sender_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> blocked_senders_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> unblock_sender_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -8,9 +8,9 @@
 namespace coursegate::web_gateway {
 
 // 404 where no mail is set up.
-async::task<http::response> change_email_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> change_email_form(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> confirm_email_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> confirm_email_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> change_email_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> change_email_form(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> confirm_email_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> confirm_email_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

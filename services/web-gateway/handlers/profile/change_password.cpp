@@ -28,23 +28,24 @@ constexpr const char* change_password_path = "/profile/password";
 
 // The page offers an emailed link if emails can reach the person.
 async::task<http::response> render_password_settings(
-    gateway& app, const visitor& who, std::string error, std::string done, int status = 200)
+    gateway& app, const visitor& viewer, std::string error, std::string confirmation, int status = 200)
 {
     std::vector<sign_in_method> methods;
-    const bool has_one = co_await app.db.transact([&](db::transaction& tx) {
-        methods = list_sign_in_methods(tx, who.user_id);
-        return password_hash_of(tx, who.user_id).has_value();
+    const bool is_password_set = co_await app.db.transact([&](db::transaction& tx) {
+        methods = list_sign_in_methods(tx, viewer.user_id);
+        return password_hash_of(tx, viewer.user_id).has_value();
     });
     std::erase_if(
         methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
     nlohmann::json data;
-    data["held"] = sign_in_method_checkboxes(page_translator(app.pages, who), methods, who.auth.signed_in_by);
-    data["has_one"] = has_one;
-    data["email"] = display_email(who.email);
-    data["by_email_code"] = app.passwords.can_send_email_to(who.email);
+    data["held"] =
+        sign_in_method_checkboxes(page_translator(app.pages, viewer), methods, viewer.auth.signed_in_by);
+    data["has_one"] = is_password_set;
+    data["email"] = display_email(viewer.email);
+    data["by_email_code"] = app.passwords.can_send_email_to(viewer.email);
     data["error"] = std::move(error);
-    data["done"] = std::move(done);
-    co_return app.pages.render("change_password", data, reader_of(who), status);
+    data["done"] = std::move(confirmation);
+    co_return app.pages.render("change_password", data, reader_of(viewer), status);
 }
 
 struct password_change_input
@@ -77,95 +78,99 @@ struct password_state
 
 } // namespace
 
-async::task<http::response> change_password_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> change_password_page(gateway& app, http::request& request, const visitor& viewer)
 {
     if (!is_sign_in_method_enabled(app, "password"))
-        co_return app.pages.error_page(404, reader_of(who));
-    if (!app.passwords.can_send_email_to(who.email)) // ask now, not after the person has typed a new password
-        require_fresh_sign_in(who);
+        co_return app.pages.error_page(404, reader_of(viewer));
+    if (!app.passwords.can_send_email_to(
+            viewer.email)) // ask now, not after the person has typed a new password
+        require_fresh_sign_in(viewer);
     std::string done;
     if (request.query.get("sent"))
-        done = app.pages.text(who.language, say("We sent an email to {email}."), {{"email", who.email}});
+        done =
+            app.pages.text(viewer.language, msg("We sent an email to {email}."), {{"email", viewer.email}});
     if (request.query.get("saved"))
-        done = app.pages.text(who.language, say("Saved."));
-    co_return co_await render_password_settings(app, who, "", std::move(done));
+        done = app.pages.text(viewer.language, msg("Saved."));
+    co_return co_await render_password_settings(app, viewer, "", std::move(done));
 }
 
 // Somebody at a browser that was left open must not take over the account, so the form asks for the current password,
 // and a guess counts as a sign-in attempt. A crash before COMMIT keeps the old password. After a crash between COMMIT
 // and the response, the new password is set and the person signs in with it.
-async::task<http::response> change_password_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> change_password_form(gateway& app, http::request& request, const visitor& viewer)
 {
     if (!is_sign_in_method_enabled(app, "password"))
-        co_return app.pages.error_page(404, reader_of(who));
-    if (app.passwords.can_send_email_to(who.email) || is_placeholder_email(who.email))
-        co_return app.pages.error_page(403, reader_of(who));
-    require_fresh_sign_in(who, change_password_path);
+        co_return app.pages.error_page(404, reader_of(viewer));
+    if (app.passwords.can_send_email_to(viewer.email) || is_placeholder_email(viewer.email))
+        co_return app.pages.error_page(403, reader_of(viewer));
+    require_fresh_sign_in(viewer, change_password_path);
     const auto params = parse_password_change(request);
-    const auto complain = [&](std::string_view why) {
-        return render_password_settings(app, who, app.pages.text(who.language, why), "", 422);
+    const auto complain = [&](std::string_view message) {
+        return render_password_settings(app, viewer, app.pages.text(viewer.language, message), "", 422);
     };
-    const std::vector<std::string> about{who.email, who.first_name, who.last_name};
+    const std::vector<std::string> about{viewer.email, viewer.first_name, viewer.last_name};
     if (const auto error = validate_new_password(params.password, params.confirmation, about); !error.empty())
         co_return co_await complain(error);
-    const auto keys = attempt_keys_of(app, request, base::to_string(who.user_id), "own_password");
+    const auto keys = attempt_keys_of(app, request, base::to_string(viewer.user_id), "own_password");
     password_state now;
     co_await app.db.transact([&](db::transaction& tx) {
-        now.hash = password_hash_of(tx, who.user_id).value_or("");
+        now.hash = password_hash_of(tx, viewer.user_id).value_or("");
         const auto s = load_sign_in_state(tx, keys, "");
         now.wait = lockout_remaining(s.failures, s.now);
     });
     if (now.wait)
         co_return co_await render_password_settings(
-            app, who, too_many_attempts_message(app, request, *now.wait), "", 429);
+            app, viewer, too_many_attempts_message(app, request, *now.wait), "", 429);
     if (!now.hash.empty()) {
-        const bool fits =
-            co_await verify_password(app.passwords, params.current, now.hash, base::to_string(who.user_id));
+        const bool fits = co_await verify_password(
+            app.passwords, params.current, now.hash, base::to_string(viewer.user_id));
         if (!fits) {
             co_await app.db.transact([&](db::transaction& tx) { record_sign_in_failure(tx, keys); });
-            log_failed_sign_in(app, request, "password", "wrong", who.email);
-            co_return co_await complain(say("Your current password is incorrect."));
+            log_failed_sign_in(app, request, "password", "wrong", viewer.email);
+            co_return co_await complain(msg("Your current password is incorrect."));
         }
     }
     const base::secret password(params.password);
-    const auto hash = co_await hash_password(app.passwords, password, base::to_string(who.user_id));
+    const auto hash = co_await hash_password(app.passwords, password, base::to_string(viewer.user_id));
     const auto token = generate_token();
     auto session = prepare_session(request, token, "password");
-    session.user_id = who.user_id;
-    session.second_factor_verified_at = who.auth.second_factor_verified_at;
-    const auto by = who.as_actor(request);
+    session.user_id = viewer.user_id;
+    session.second_factor_verified_at = viewer.auth.second_factor_verified_at;
+    const auto by = viewer.as_actor(request);
     ownership_proof alone;
     alone.method = password_method;
-    alone.session_id = who.session_id;
+    alone.session_id = viewer.session_id;
     co_await app.db.transact([&](db::transaction& tx) {
-        apply_ownership_proof(tx, by, who.user_id, alone);
-        set_password(tx, by, who.user_id, hash);
-        remove_methods_except(tx, by, who.user_id, params.kept_methods);
+        apply_ownership_proof(tx, by, viewer.user_id, alone);
+        set_password(tx, by, viewer.user_id, hash);
+        remove_methods_except(tx, by, viewer.user_id, params.kept_methods);
         start_session(tx, by, session);
     });
     co_return signed_in_response(token, std::string(change_password_path) + "?saved=1");
 }
 
 // As password_reset_form, for a signed-in person.
-async::task<http::response> email_password_link_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> email_password_link_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     if (!is_sign_in_method_enabled(app, "password"))
-        co_return app.pages.error_page(404, reader_of(who));
-    if (!app.passwords.can_send_email_to(who.email))
-        co_return app.pages.error_page(404, reader_of(who));
+        co_return app.pages.error_page(404, reader_of(viewer));
+    if (!app.passwords.can_send_email_to(viewer.email))
+        co_return app.pages.error_page(404, reader_of(viewer));
     auto f = submitted_form(request);
     f.reject_unread_fields();
-    const auto keys = email_request_keys(app, request, who.email, "password_email");
+    const auto keys = email_request_keys(app, request, viewer.email, "password_email");
     const auto token = generate_token();
     bool opens = false;
     const auto wait = co_await app.db.transact([&](db::transaction& tx) {
-        opens = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
-        return opens ? request_password_reset(tx, app, keys, who.email, token, who.user_id) : std::nullopt;
+        opens = find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in;
+        return opens ? request_password_reset(tx, app, keys, viewer.email, token, viewer.user_id)
+                     : std::nullopt;
     });
     if (!opens) // that page says that the address has to be confirmed first
         co_return http::response::redirect("/profile/email");
     if (wait) {
-        auto out = app.pages.error_page(429, reader_of(who));
+        auto out = app.pages.error_page(429, reader_of(viewer));
         out.headers.set("Retry-After", std::to_string(wait->count()));
         co_return out;
     }
@@ -173,23 +178,24 @@ async::task<http::response> email_password_link_form(gateway& app, http::request
 }
 
 // A crash before COMMIT keeps the password. After COMMIT, sending the form again finds no password.
-async::task<http::response> remove_password_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> remove_password_form(gateway& app, http::request& request, const visitor& viewer)
 {
     if (!is_sign_in_method_enabled(app, "password"))
-        co_return app.pages.error_page(404, reader_of(who));
-    require_fresh_sign_in(who);
+        co_return app.pages.error_page(404, reader_of(viewer));
+    require_fresh_sign_in(viewer);
     auto f = submitted_form(request);
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    const enabled_sign_in_methods on{enabled_providers(app), false, is_sign_in_method_enabled(app, "email")};
+    const auto by = viewer.as_actor(request);
+    const enabled_sign_in_methods enabled{
+        enabled_providers(app), false, is_sign_in_method_enabled(app, "email")};
     const auto done = co_await app.db.transact([&](db::transaction& tx) {
-        const auto others = [&] { return has_passwordless_method(tx, who.user_id, on); };
-        return remove_password(tx, by, who.user_id, others);
+        const auto others = [&] { return has_passwordless_method(tx, viewer.user_id, enabled); };
+        return remove_password(tx, by, viewer.user_id, others);
     });
     if (done == remove_password_result::last_method) {
-        auto why = app.pages.text(
-            who.language, say("Your password is your only sign-in method. Link an account first."));
-        co_return co_await render_password_settings(app, who, std::move(why), "", 409);
+        auto message = app.pages.text(
+            viewer.language, msg("Your password is your only sign-in method. Link an account first."));
+        co_return co_await render_password_settings(app, viewer, std::move(message), "", 409);
     }
     co_return http::response::redirect(change_password_path);
 }

@@ -7,10 +7,10 @@
 namespace coursegate::web_gateway {
 
 // For signed-in users: /profile/password.
-async::task<http::response> change_password_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> change_password_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> change_password_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> change_password_form(gateway& app, http::request& request, const visitor& viewer);
 async::task<http::response> email_password_link_form(
-    gateway& app, http::request& request, const visitor& who);
-async::task<http::response> remove_password_form(gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> remove_password_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

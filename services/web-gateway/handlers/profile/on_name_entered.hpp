@@ -17,7 +17,7 @@ struct on_name_entered
     async::task<events::verdict> operator()(const events::name_entered& event, events::message_context&) const
     {
         actor by;
-        by.who = audit_user_name(event.user_id);
+        by.principal = audit_user_name(event.user_id);
         co_await db.transact(
             [&](db::transaction& tx) { set_missing_name(tx, by, event.user_id, event.name); });
         co_return events::verdict::ack();

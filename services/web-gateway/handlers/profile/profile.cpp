@@ -32,21 +32,21 @@ namespace {
 std::string_view sign_in_method_label(const std::string& signed_in_by)
 {
     if (signed_in_by == "code")
-        return say("Signed in with email and access code");
+        return msg("Signed in with email and access code");
     if (signed_in_by == "password")
-        return say("Signed in with email and password");
+        return msg("Signed in with email and password");
     if (signed_in_by == "google")
-        return say("Signed in with Google");
+        return msg("Signed in with Google");
     if (signed_in_by == "stepik")
-        return say("Signed in with Stepik");
+        return msg("Signed in with Stepik");
     if (signed_in_by.ends_with("_link"))
-        return say("Signed in with a one-time link");
-    return say("Signed in with Telegram");
+        return msg("Signed in with a one-time link");
+    return msg("Signed in with Telegram");
 }
 
-nlohmann::json select_option_json(std::string value, std::string shown, bool is_chosen)
+nlohmann::json select_option_json(std::string value, std::string label, bool is_chosen)
 {
-    return {{"value", std::move(value)}, {"shown", std::move(shown)}, {"chosen", is_chosen}};
+    return {{"value", std::move(value)}, {"shown", std::move(label)}, {"chosen", is_chosen}};
 }
 
 struct profile_details
@@ -63,32 +63,32 @@ struct profile_details
 // What the page says about the form that was sent last.
 struct form_feedback
 {
-    std::string saved{};              // the card: "me", "notifications"
-    std::string field{};              // the invalid field, or the card if the error has no field
-    std::string_view error{};         // a catalogue key
-    std::optional<user_profile> me{}; // as typed
+    std::string saved{};                           // the card: "me", "notifications"
+    std::string field{};                           // the invalid field, or the card if the error has no field
+    std::string_view error{};                      // a catalogue key
+    std::optional<user_profile> entered_profile{}; // as typed
     std::optional<notification_settings> notifications{}; // as typed
 };
 
 nlohmann::json profile_json(
-    const gateway& app, const visitor& who, const page_translator& tr, const profile_details& details)
+    const gateway& app, const visitor& viewer, const page_translator& tr, const profile_details& details)
 {
     nlohmann::json out;
     out["has_stepik"] = details.has_stepik;
     out["has_telegram"] = details.has_telegram;
     out["has_bot"] = !app.urls.telegram_bot.empty();
     out["site"] = app.urls.site + "/profile";
-    out["email"] = display_email(who.email);
+    out["email"] = display_email(viewer.email);
     out["phone"] = details.phone ? "+" + *details.phone : std::string();
     out["mails"] = app.passwords.can_send_email();
-    out["is_unconfirmed"] = !details.email_can_sign_in && app.passwords.can_send_email_to(who.email);
-    out["first_name"] = who.first_name;
-    out["last_name"] = who.last_name;
-    out["own_languages"] = {select_option_json("ru", "Русский", who.language == "ru"),
-        select_option_json("uk", "Українська", who.language == "uk"),
-        select_option_json("en", "English", who.language == "en")};
+    out["is_unconfirmed"] = !details.email_can_sign_in && app.passwords.can_send_email_to(viewer.email);
+    out["first_name"] = viewer.first_name;
+    out["last_name"] = viewer.last_name;
+    out["own_languages"] = {select_option_json("ru", "Русский", viewer.language == "ru"),
+        select_option_json("uk", "Українська", viewer.language == "uk"),
+        select_option_json("en", "English", viewer.language == "en")};
     // Most people find their zone among the cities. Any other zone is selected in the list below the cities.
-    const auto own_zone = canonical_zone_name(who.time_zone);
+    const auto own_zone = canonical_zone_name(viewer.time_zone);
     out["cities"] = nlohmann::json::array();
     for (const auto& c : cities())
         out["cities"].push_back(
@@ -113,62 +113,63 @@ nlohmann::json profile_json(
     out["quiet_to"] = details.notifications.quiet_to.value_or("");
     out["sessions"] = nlohmann::json::array();
     for (const auto& session : details.sessions) {
-        nlohmann::json one;
-        one["session_id"] = base::to_string(session.session_id);
-        one["device"] = browser_display_name(session.user_agent);
-        one["is_current"] = session.session_id == who.session_id;
-        one["method"] = tr.text(sign_in_method_label(session.signed_in_by));
-        one["seen"] = tr.text(say("last active {when}"), {{"when", tr.time_ago(session.last_seen_at)}});
-        one["address"] = session.address;
-        out["sessions"].push_back(std::move(one));
+        nlohmann::json item;
+        item["session_id"] = base::to_string(session.session_id);
+        item["device"] = browser_display_name(session.user_agent);
+        item["is_current"] = session.session_id == viewer.session_id;
+        item["method"] = tr.text(sign_in_method_label(session.signed_in_by));
+        item["seen"] = tr.text(msg("last active {when}"), {{"when", tr.time_ago(session.last_seen_at)}});
+        item["address"] = session.address;
+        out["sessions"].push_back(std::move(item));
     }
     return out;
 }
 
 async::task<nlohmann::json> load_profile_page_data(
-    gateway& app, const visitor& who, const form_feedback& last)
+    gateway& app, const visitor& viewer, const form_feedback& last)
 {
     const auto found = co_await app.db.transact([&](db::transaction& tx) {
         profile_details out;
         out.notifications =
-            last.notifications ? *last.notifications : load_notification_settings(tx, who.user_id);
-        out.sellers = list_sellers_with_consent(tx, who.user_id);
-        out.sessions = list_sessions(tx, who.user_id);
-        if (auto account = find_user(tx, who.user_id)) {
+            last.notifications ? *last.notifications : load_notification_settings(tx, viewer.user_id);
+        out.sellers = list_sellers_with_consent(tx, viewer.user_id);
+        out.sessions = list_sessions(tx, viewer.user_id);
+        if (auto account = find_user(tx, viewer.user_id)) {
             out.phone = std::move(account->phone);
             out.has_stepik = account->stepik_user_id.has_value();
             out.has_telegram = account->telegram_id.has_value();
         }
-        if (app.passwords.can_send_email_to(who.email))
-            out.email_can_sign_in = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
+        if (app.passwords.can_send_email_to(viewer.email))
+            out.email_can_sign_in = find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in;
         return out;
     });
-    const page_translator tr(app.pages, who);
-    auto data = profile_json(app, who, tr, found);
+    const page_translator tr(app.pages, viewer);
+    auto data = profile_json(app, viewer, tr, found);
     data["no_password"] = !is_sign_in_method_enabled(app, "password");
     data["wrong"] = data["saved"] = nlohmann::json::object();
     if (!last.error.empty())
         data["wrong"][last.field] = tr.text(last.error);
     if (!last.saved.empty())
         data["saved"][last.saved] = true;
-    if (last.me) {
-        data["first_name"] = last.me->first_name;
-        data["last_name"] = last.me->last_name;
+    if (last.entered_profile) {
+        data["first_name"] = last.entered_profile->first_name;
+        data["last_name"] = last.entered_profile->last_name;
     }
     co_return data;
 }
 
-async::task<http::response> render_profile_page(gateway& app, const visitor& who, const form_feedback& last)
+async::task<http::response> render_profile_page(
+    gateway& app, const visitor& viewer, const form_feedback& last)
 {
-    const auto data = co_await load_profile_page_data(app, who, last);
-    co_return app.pages.render("profile", data, reader_of(who), last.error.empty() ? 200 : 422);
+    const auto data = co_await load_profile_page_data(app, viewer, last);
+    co_return app.pages.render("profile", data, reader_of(viewer), last.error.empty() ? 200 : 422);
 }
 
 async::task<http::response> render_mini_app_profile(
-    gateway& app, const visitor& who, const form_feedback& last)
+    gateway& app, const visitor& viewer, const form_feedback& last)
 {
-    auto data = co_await load_profile_page_data(app, who, last);
-    const auto seen_by = reader_of(who);
+    auto data = co_await load_profile_page_data(app, viewer, last);
+    const auto seen_by = reader_of(viewer);
     data["name"] = seen_by.name.value_or("");
     co_return http::response::html(
         last.error.empty() ? 200 : 422, app.pages.render_partial("app_profile", data, seen_by));
@@ -182,17 +183,18 @@ form_feedback feedback_from_query(const http::request& request)
     return out;
 }
 
-async::task<http::response> render_deletion_error(gateway& app, const visitor& who, std::string_view why)
+async::task<http::response> render_deletion_error(
+    gateway& app, const visitor& viewer, std::string_view message)
 {
     form_feedback last;
     last.field = "delete";
-    last.error = why;
-    co_return co_await render_profile_page(app, who, last);
+    last.error = message;
+    co_return co_await render_profile_page(app, viewer, last);
 }
 
 bool is_time_of_day(std::string_view text)
 {
-    const auto digit = [&](std::size_t at) { return text[at] >= '0' && text[at] <= '9'; };
+    const auto digit = [&](std::size_t position) { return text[position] >= '0' && text[position] <= '9'; };
     return text.size() == 5 && digit(0) && digit(1) && text[2] == ':' && digit(3) && digit(4) &&
            text.substr(0, 2) < "24" && text.substr(3) < "60";
 }
@@ -231,36 +233,36 @@ notification_settings parse_notification_form(const http::request& request)
 }
 
 // Saves the form of notifications. The outcome has no `error` if that worked.
-async::task<form_feedback> save_notification_form(gateway& app, http::request& request, const visitor& who)
+async::task<form_feedback> save_notification_form(gateway& app, http::request& request, const visitor& viewer)
 {
     form_feedback out;
     auto work = [&]() -> async::task<void> {
         out.notifications = parse_notification_form(request);
         const auto params = validate_settings(*out.notifications);
-        const auto by = who.as_actor(request);
+        const auto by = viewer.as_actor(request);
         const auto zone = browser_time_zone(request); // the zone in which the person means these hours
         co_await app.db.transact([&](db::transaction& tx) {
-            set_time_zone_if_missing(tx, who.session_id, zone);
-            save_notification_settings(tx, by, who.user_id, params,
-                app.pages.text(who.language,
-                    say("I agree to receive offers and discounts by email from the authors of my courses")));
+            set_time_zone_if_missing(tx, viewer.session_id, zone);
+            save_notification_settings(tx, by, viewer.user_id, params,
+                app.pages.text(viewer.language,
+                    msg("I agree to receive offers and discounts by email from the authors of my courses")));
         });
     };
-    const auto error = co_await catch_form_error_text(app.pages, who, work());
+    const auto error = co_await catch_form_error_text(app.pages, viewer, work());
     if (error.empty())
         co_return out;
     const bool has_both = out.notifications && out.notifications->quiet_from && out.notifications->quiet_to;
     out.field = "quiet";
-    out.error = has_both ? say("Enter two different times, such as 22:00 and 07:30.")
-                         : say("Enter both a start time and an end time.");
+    out.error = has_both ? msg("Enter two different times, such as 22:00 and 07:30.")
+                         : msg("Enter both a start time and an end time.");
     co_return out;
 }
 
 // An account without an email needs no typed confirmation.
-bool confirmation_email_matches(const std::string& entered, const std::string& own)
+bool confirmation_email_matches(const std::string& entered, const std::string& account_email)
 {
-    return is_placeholder_email(own) ||
-           base::to_lower(input::parse_email(entered).value.value_or(entered)) == base::to_lower(own);
+    return is_placeholder_email(account_email) || base::to_lower(input::parse_email(entered).value.value_or(
+                                                      entered)) == base::to_lower(account_email);
 }
 
 } // namespace
@@ -287,67 +289,68 @@ notification_settings validate_settings(notification_settings params)
     return params;
 }
 
-async::task<http::response> profile_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> profile_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto last = feedback_from_query(request);
-    co_return co_await render_profile_page(app, who, last);
+    co_return co_await render_profile_page(app, viewer, last);
 }
 
 async::task<http::response> mini_app_profile_fragment(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto last = feedback_from_query(request);
-    co_return co_await render_mini_app_profile(app, who, last);
+    co_return co_await render_mini_app_profile(app, viewer, last);
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and sending the
 // form again changes nothing more.
-async::task<http::response> profile_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> profile_form(gateway& app, http::request& request, const visitor& viewer)
 {
     form_feedback last;
     auto work = [&]() -> async::task<void> {
-        last.me = parse_profile_form(request);
-        const auto params = validate_settings(*last.me, who.time_zone);
-        const auto by = who.as_actor(request);
-        co_await app.db.transact([&](db::transaction& tx) { save_profile(tx, by, who.user_id, params); });
+        last.entered_profile = parse_profile_form(request);
+        const auto params = validate_settings(*last.entered_profile, viewer.time_zone);
+        const auto by = viewer.as_actor(request);
+        co_await app.db.transact([&](db::transaction& tx) { save_profile(tx, by, viewer.user_id, params); });
     };
-    const auto error = co_await site::catch_form_error(app.pages, who, work());
+    const auto error = co_await site::catch_form_error(app.pages, viewer, work());
     if (error.empty())
         co_return http::response::redirect("/profile?saved=1");
     const bool is_name = error.field == "first_name" || error.field == "last_name";
     last.field = is_name || error.field == "time_zone" ? error.field : "language";
-    last.error = is_name ? say("Use 100 characters or fewer.") : say("Select an option from the list.");
-    co_return co_await render_profile_page(app, who, last);
+    last.error = is_name ? msg("Use 100 characters or fewer.") : msg("Select an option from the list.");
+    co_return co_await render_profile_page(app, viewer, last);
 }
 
 async::task<http::response> notification_settings_form(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto last = co_await save_notification_form(app, request, who);
+    const auto last = co_await save_notification_form(app, request, viewer);
     if (last.error.empty())
         co_return http::response::redirect("/profile?saved=notifications#notifications");
-    co_return co_await render_profile_page(app, who, last);
+    co_return co_await render_profile_page(app, viewer, last);
 }
 
-async::task<http::response> app_notifications_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> app_notifications_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto last = co_await save_notification_form(app, request, who);
+    const auto last = co_await save_notification_form(app, request, viewer);
     if (!last.error.empty())
-        co_return co_await render_mini_app_profile(app, who, last);
+        co_return co_await render_mini_app_profile(app, viewer, last);
     http::response out;
     out.status = 204;
     out.headers.set("Location", "/profile?saved=notifications");
     co_return out;
 }
 
-async::task<http::response> export_my_data_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> export_my_data_route(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     auto out = http::response::text(200, co_await app.db.transact([&](db::transaction& tx) {
-        auto result = export_personal_data(tx, who.user_id, who.session_id);
+        auto result = export_personal_data(tx, viewer.user_id, viewer.session_id);
         audit_download(
-            tx, by, "user.download", audit_user_name(who.user_id), {{"file", "coursegate-about-me.json"}});
+            tx, by, "user.download", audit_user_name(viewer.user_id), {{"file", "coursegate-about-me.json"}});
         return result;
     }),
         "application/json; charset=utf-8");
@@ -355,28 +358,28 @@ async::task<http::response> export_my_data_route(gateway& app, http::request& re
     co_return out;
 }
 
-async::task<http::response> delete_account_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> delete_account_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    require_fresh_sign_in(who);
+    require_fresh_sign_in(viewer);
     auto f = submitted_form(request);
-    const bool is_meant = confirmation_email_matches(f.text_or("email", ""), who.email);
+    const bool is_confirmed = confirmation_email_matches(f.text_or("email", ""), viewer.email);
     f.reject_unread_fields();
-    if (!is_meant)
+    if (!is_confirmed)
         co_return co_await render_deletion_error(
-            app, who, say("Your account was not deleted: the email address does not match."));
-    const auto by = who.as_actor(request);
+            app, viewer, msg("Your account was not deleted: the email address does not match."));
+    const auto by = viewer.as_actor(request);
     const bool done = co_await app.db.transact([&](db::transaction& tx) {
-        if (is_only_admin(tx, who.user_id))
+        if (is_only_admin(tx, viewer.user_id))
             return false;
-        queue_security_alert(tx, who.user_id, security_change::changed, say("Your account was deleted"));
-        delete_account(tx, by, who.user_id);
+        queue_security_alert(tx, viewer.user_id, security_change::changed, msg("Your account was deleted"));
+        delete_account(tx, by, viewer.user_id);
         return true;
     });
     if (!done)
-        co_return co_await render_deletion_error(
-            app, who, say("Your account was not deleted: you are the only admin. Add another admin first."));
+        co_return co_await render_deletion_error(app, viewer,
+            msg("Your account was not deleted: you are the only admin. Add another admin first."));
     auto anonymous = reader_of(request);
-    anonymous.language = who.language;
+    anonymous.language = viewer.language;
     auto out = app.pages.render("account_deleted", nlohmann::json::object(), anonymous);
     out.headers.add("Set-Cookie", format_expired_cookie(session_cookie));
     clear_last_method_cookie(out);

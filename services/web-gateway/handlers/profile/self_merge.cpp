@@ -22,17 +22,17 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr auto staff_session_text =
-    say("You cannot merge accounts after signing in with a code or link from course staff. Use "
+    msg("You cannot merge accounts after signing in with a code or link from course staff. Use "
         "your own sign-in method, or ask the author to merge the accounts.");
-constexpr auto both_have_roles = say("Both accounts have a staff role. Ask an admin to merge them.");
+constexpr auto both_have_roles = msg("Both accounts have a staff role. Ask an admin to merge them.");
 constexpr auto both_have_stepik =
-    say("These accounts are linked to different Stepik accounts. Ask an admin to merge them.");
+    msg("These accounts are linked to different Stepik accounts. Ask an admin to merge them.");
 
 // A stranger's link to the bot may have put a Telegram account into an account. So in a merge that we offer, the account
 // that was entered by Telegram leaves, and its other sign-in methods end, as in the bot.
-merge_authority self_merge_authority(const visitor& who, const other_account& other)
+merge_authority self_merge_authority(const visitor& viewer, const other_account& other)
 {
-    const bool involves_telegram = other.is_by_telegram || is_telegram_sign_in(who.auth.signed_in_by);
+    const bool involves_telegram = other.is_by_telegram || is_telegram_sign_in(viewer.auth.signed_in_by);
     return other.is_offered && involves_telegram ? merge_authority::telegram : merge_authority::full;
 }
 
@@ -40,16 +40,16 @@ merge_authority self_merge_authority(const visitor& who, const other_account& ot
 // Each sign-in by the user's own method has revoked the authors' access to that account (ownership_verification.hpp),
 // so as a rule all sign-in methods move, as they do for an admin.
 std::optional<merge_plan> plan_self_merge(
-    db::transaction& tx, const visitor& who, const std::optional<other_account>& other)
+    db::transaction& tx, const visitor& viewer, const std::optional<other_account>& other)
 {
-    if (!other || !is_owners_session(tx, who) || !is_sign_in_still_valid(tx, other->user_id, other->at))
+    if (!other || !is_owners_session(tx, viewer) || !is_sign_in_still_valid(tx, other->user_id, other->at))
         return std::nullopt;
-    const auto authority = self_merge_authority(who, *other);
-    const auto not_by_telegram = other->is_by_telegram ? who.user_id : other->user_id;
+    const auto authority = self_merge_authority(viewer, *other);
+    const auto not_by_telegram = other->is_by_telegram ? viewer.user_id : other->user_id;
     const auto target = authority == merge_authority::telegram
                             ? not_by_telegram
-                            : choose_merge_target(tx, who.user_id, other->user_id);
-    auto plan = plan_merge(tx, target, target == who.user_id ? other->user_id : who.user_id, authority);
+                            : choose_merge_target(tx, viewer.user_id, other->user_id);
+    auto plan = plan_merge(tx, target, target == viewer.user_id ? other->user_id : viewer.user_id, authority);
     // The dropped ID could earn its lessons again, and pass them to one friend's account after another.
     const auto has_stepik = [&](const user& account) {
         return account.stepik_user_id && is_verified_stepik_account(tx, *account.stepik_user_id);
@@ -62,23 +62,23 @@ std::optional<merge_plan> plan_self_merge(
 
 } // namespace
 
-async::task<http::response> self_merge_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> self_merge_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto other = read_other_account(app, request, who);
+    const auto other = read_other_account(app, request, viewer);
     if (other)
-        require_fresh_sign_in(who);
+        require_fresh_sign_in(viewer);
     std::optional<merge_plan> plan;
     std::string_view error;
     try {
         co_await app.db.transact([&](db::transaction& tx) {
-            error = is_owners_session(tx, who) ? std::string_view() : staff_session_text;
-            plan = plan_self_merge(tx, who, other);
+            error = is_owners_session(tx, viewer) ? std::string_view() : staff_session_text;
+            plan = plan_self_merge(tx, viewer, other);
         });
     }
     catch (const request_error& rejection) {
         error = rejection.field() == "stepik_user_id" ? both_have_stepik : both_have_roles;
     }
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["error"] = error.empty() ? std::string() : tr.text(error);
     data["is_suggested"] = request.query.get("suggested").has_value();
@@ -93,17 +93,17 @@ async::task<http::response> self_merge_page(gateway& app, http::request& request
             if (data["plan"][side] == data["plan"][side + "_email"])
                 data["plan"][side] = "";
     }
-    co_return app.pages.render("self_merge", data, reader_of(who));
+    co_return app.pages.render("self_merge", data, reader_of(viewer));
 }
 
-async::task<http::response> begin_self_merge_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> begin_self_merge_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto next = submitted_form(request).text_or("next", ""); // set if we have suggested the merge
     const auto path = with_next_param(std::string(self_merge_path), next);
-    require_fresh_sign_in(who, path);
+    require_fresh_sign_in(viewer, path);
     const bool counts = co_await app.db.transact([&](db::transaction& tx) {
-        const bool is_own = is_owners_session(tx, who);
-        if (is_own && !is_sign_in_still_valid(tx, who.user_id, to_microseconds(who.auth.signed_in_at)))
+        const bool is_own = is_owners_session(tx, viewer);
+        if (is_own && !is_sign_in_still_valid(tx, viewer.user_id, to_microseconds(viewer.auth.signed_in_at)))
             throw reauth_required(auth_challenge::sign_in, path);
         return is_own;
     });
@@ -111,9 +111,9 @@ async::task<http::response> begin_self_merge_form(gateway& app, http::request& r
         co_return http::response::redirect(path);
     auto out = http::response::redirect(with_next_param("/login?again=1", path));
     remember_other_account(app,
-        {.user_id = who.user_id,
-            .at = to_microseconds(who.auth.signed_in_at),
-            .is_by_telegram = is_telegram_sign_in(who.auth.signed_in_by),
+        {.user_id = viewer.user_id,
+            .at = to_microseconds(viewer.auth.signed_in_at),
+            .is_by_telegram = is_telegram_sign_in(viewer.auth.signed_in_by),
             .is_offered = !next.empty()},
         out);
     co_return out;
@@ -121,28 +121,28 @@ async::task<http::response> begin_self_merge_form(gateway& app, http::request& r
 
 // One transaction, including the requests to other daemons. After a crash between COMMIT and the response the accounts
 // are merged and the browser is signed out; every sign-in method that moved leads to the one account.
-async::task<http::response> self_merge_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> self_merge_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const std::string path(self_merge_path);
-    require_fresh_sign_in(who, path);
+    require_fresh_sign_in(viewer, path);
     auto submitted = submitted_form(request);
-    const auto shown_to_leave = submitted.text("from");
+    const auto previewed_source_id = submitted.text("from");
     const auto next = submitted.text_or("next", "");
     submitted.reject_unread_fields();
-    const auto other = read_other_account(app, request, who);
+    const auto other = read_other_account(app, request, viewer);
     const auto token = generate_token();
-    auto session = prepare_session(request, token, who.auth.signed_in_by);
-    auto by = who.as_actor(request);
-    by.why = say("The owner has signed in to both accounts.");
+    auto session = prepare_session(request, token, viewer.auth.signed_in_by);
+    auto by = viewer.as_actor(request);
+    by.reason = msg("The owner has signed in to both accounts.");
     const bool is_done = co_await app.db.transact([&](db::transaction& tx) {
-        const auto plan = plan_self_merge(tx, who, other);
-        if (!plan || base::to_string(plan->source.id) != shown_to_leave)
+        const auto plan = plan_self_merge(tx, viewer, other);
+        if (!plan || base::to_string(plan->source.id) != previewed_source_id)
             return false;
-        merge_accounts(tx, by, plan->target.id, plan->source.id, self_merge_authority(who, *other));
+        merge_accounts(tx, by, plan->target.id, plan->source.id, self_merge_authority(viewer, *other));
         visitor staying;
         staying.user_id = session.user_id = plan->target.id;
         session.second_factor_verified_at =
-            staying.user_id == who.user_id ? who.auth.second_factor_verified_at : std::nullopt;
+            staying.user_id == viewer.user_id ? viewer.auth.second_factor_verified_at : std::nullopt;
         start_session(tx, staying.as_actor(request), session);
         return true;
     });

@@ -13,13 +13,13 @@ constexpr int max_includes_per_page = 8;
 
 // Staff pages are never included, because a fragment passes none of their checks.
 const upstream_daemon* daemon_of_include(
-    const upstream_client& all, const std::string& target, const visitor& who)
+    const upstream_client& all, const std::string& target, const visitor& viewer)
 {
     const auto is_open = [&](const slices::route& route) {
         return route.method == "GET" && !route.fresh &&
                slices::patterns_overlap(route.path, target.substr(0, target.find('?'))) &&
                (route.open_to == slices::audience::anybody ||
-                   (route.open_to == slices::audience::students && who.is_authenticated()));
+                   (route.open_to == slices::audience::students && viewer.is_authenticated()));
     };
     for (const auto& daemon : all.daemons())
         if (std::ranges::any_of(daemon.routes, is_open))
@@ -28,14 +28,15 @@ const upstream_daemon* daemon_of_include(
 }
 
 async::task<std::optional<site::page_part>> fetch_include(
-    gateway& app, http::request& request, const visitor& who, upstream_client& all, std::string target)
+    gateway& app, http::request& request, const visitor& viewer, upstream_client& all, std::string target)
 {
-    for (auto at = target.find("&amp;"); at != target.npos; at = target.find("&amp;", at + 1))
-        target.erase(at + 1, 4);
-    const auto* daemon = daemon_of_include(all, target, who);
+    for (auto position = target.find("&amp;"); position != target.npos;
+        position = target.find("&amp;", position + 1))
+        target.erase(position + 1, 4);
+    const auto* daemon = daemon_of_include(all, target, viewer);
     if (daemon == nullptr)
         co_return std::nullopt;
-    auto response = co_await fetch_fragment(app, request, who, all, *daemon, target);
+    auto response = co_await fetch_fragment(app, request, viewer, all, *daemon, target);
     const auto status = response.rest.status;
     if (status != 200 && status != 422 && status != 429) // with the last two, a form explains its error
         co_return std::nullopt;
@@ -44,11 +45,11 @@ async::task<std::optional<site::page_part>> fetch_include(
 
 } // namespace
 
-async::task<upstream_response> fetch_fragment(gateway& app, http::request& request, const visitor& who,
+async::task<upstream_response> fetch_fragment(gateway& app, http::request& request, const visitor& viewer,
     upstream_client& all, const upstream_daemon& daemon, std::string target)
 {
     site::caller by;
-    by.who = who;
+    by.viewer = viewer;
     by.address = request.remote_address;
     by.request_id = request.request_id;
     http::client_request onward;
@@ -56,29 +57,29 @@ async::task<upstream_response> fetch_fragment(gateway& app, http::request& reque
     onward.url = std::move(target);
     auto body_hash = base::sha256(onward.body);
     auto response = co_await all.send(daemon, std::move(onward), by, std::move(body_hash), fragment_timeout);
-    co_return co_await read_upstream_response(app, std::move(response), by.who);
+    co_return co_await read_upstream_response(app, std::move(response), by.viewer);
 }
 
 async::task<void> expand_includes(
-    gateway& app, http::request& request, const visitor& who, upstream_client& all, site::page_part& page)
+    gateway& app, http::request& request, const visitor& viewer, upstream_client& all, site::page_part& page)
 {
     constexpr std::string_view opening = "<!--include ", closing = "<!--/include-->";
     auto& html = page.body;
-    std::size_t at = 0;
+    std::size_t position = 0;
     try {
         for (int n = 0; n < max_includes_per_page; ++n) {
-            at = html.find(opening, at);
-            const auto end = html.find(closing, at);
+            position = html.find(opening, position);
+            const auto end = html.find(closing, position);
             if (end == html.npos)
                 break;
-            const auto from = at + opening.size();
+            const auto from = position + opening.size();
             const auto target = html.substr(from, html.find("-->", from) - from);
-            const auto part = co_await fetch_include(app, request, who, all, target);
+            const auto part = co_await fetch_include(app, request, viewer, all, target);
             if (part) {
-                html.replace(at, end + closing.size() - at, part->body);
+                html.replace(position, end + closing.size() - position, part->body);
                 page.scripts.insert(page.scripts.end(), part->scripts.begin(), part->scripts.end());
             }
-            at = part ? at + part->body.size() : end;
+            position = part ? position + part->body.size() : end;
         }
     }
     catch (const std::runtime_error& no) { // down, slow or broken: the page waits for no further fragment

@@ -52,48 +52,49 @@ struct upstream_route
 using upstream_route_ptr = std::shared_ptr<const upstream_route>;
 
 // Where the daemon is asked whether it wants the body of a request.
-upstream_route_ptr options_route_of(upstream_route of)
+upstream_route_ptr options_route_of(upstream_route upstream)
 {
-    of.route.method = "OPTIONS";
-    return std::make_shared<const upstream_route>(std::move(of));
+    upstream.route.method = "OPTIONS";
+    return std::make_shared<const upstream_route>(std::move(upstream));
 }
 
 async::task<upstream_response> call_upstream(
-    gateway& app, http::request& request, const visitor& who, const upstream_route& to)
+    gateway& app, http::request& request, const visitor& viewer, const upstream_route& upstream)
 {
-    auto onward = build_upstream_request(request, to.route);
+    auto onward = build_upstream_request(request, upstream.route);
     site::caller by;
-    by.who = who;
-    by.address = who.through ? std::string() : request.remote_address;
+    by.viewer = viewer;
+    by.address = viewer.via_daemon ? std::string() : request.remote_address;
     by.request_id = request.request_id;
     auto hash = [&] { return base::sha256(onward.body); };
     auto body_hash = co_await app.user_limits.offload_if_large(onward.body.size(), hash);
-    auto response = co_await to.client.send(to.daemon, std::move(onward), by, std::move(body_hash));
-    co_return co_await read_upstream_response(app, std::move(response), who);
+    auto response =
+        co_await upstream.client.send(upstream.daemon, std::move(onward), by, std::move(body_hash));
+    co_return co_await read_upstream_response(app, std::move(response), viewer);
 }
 
 // Builds the response that tells the caller of a daemon's failure.
 using error_renderer = http::response (*)(const gateway& app, int status, const reader& seen_by);
 
 // An anonymous visitor has a language and no name.
-reader reader_for_request(const http::request& request, const visitor& who)
+reader reader_for_request(const http::request& request, const visitor& viewer)
 {
-    return who.is_authenticated() ? reader_of(who) : reader_of(request);
+    return viewer.is_authenticated() ? reader_of(viewer) : reader_of(request);
 }
 
-async::task<upstream_response> call_upstream_or_error(
-    gateway& app, http::request& request, const visitor& who, const upstream_route& to, error_renderer failed)
+async::task<upstream_response> call_upstream_or_error(gateway& app, http::request& request,
+    const visitor& viewer, const upstream_route& upstream, error_renderer failed)
 {
     upstream_response out;
     try {
-        out = co_await call_upstream(app, request, who, to);
+        out = co_await call_upstream(app, request, viewer, upstream);
         if (out.part)
-            co_await expand_includes(app, request, who, to.client, *out.part);
+            co_await expand_includes(app, request, viewer, upstream.client, *out.part);
     }
     catch (const upstream_error& no) {
         request.log.error("no valid response from the upstream service",
-            {{"daemon", to.daemon.name}, {"route", to.route.path}, {"detail", no.what()}});
-        out.rest = failed(app, no.status, reader_for_request(request, who));
+            {{"daemon", upstream.daemon.name}, {"route", upstream.route.path}, {"detail", no.what()}});
+        out.rest = failed(app, no.status, reader_for_request(request, viewer));
     }
     co_return out;
 }
@@ -125,40 +126,40 @@ http::response apply_route_policies(const gateway& app, const slices::route& rou
 }
 
 async::task<http::response> proxy_page(
-    gateway& app, http::request& request, const visitor& who, const upstream_route& to)
+    gateway& app, http::request& request, const visitor& viewer, const upstream_route& upstream)
 {
-    if (to.route.fresh)
-        require_fresh_sign_in(who);
+    if (upstream.route.fresh)
+        require_fresh_sign_in(viewer);
     // The body moves on to the daemon, and the middleware needs it to refill a refused form. Files are not copied.
     auto sent = is_form_type(request.headers.get("Content-Type").value_or("")) ? request.body : std::string();
-    auto response = co_await call_upstream_or_error(app, request, who, to, upstream_error_page);
+    auto response = co_await call_upstream_or_error(app, request, viewer, upstream, upstream_error_page);
     request.body = std::move(sent);
     if (!response.part)
-        co_return apply_route_policies(app, to.route, std::move(response.rest));
-    auto around =
-        response.part->is_wide ? admin_layout_data(app, who, request.path) : nlohmann::json::object();
+        co_return apply_route_policies(app, upstream.route, std::move(response.rest));
+    auto layout_data =
+        response.part->is_wide ? admin_layout_data(app, viewer, request.path) : nlohmann::json::object();
     if (!response.part->is_wide && response.rest.status >= 400)
-        around = error_layout_data(app, request, who);
-    around["here"] =
+        layout_data = error_layout_data(app, request, viewer);
+    layout_data["here"] =
         with_tracking_source(request.path, request); // where to return after a change of language
-    around["follows"] =
+    layout_data["follows"] =
         response.part->body.find(" data-from=\"") != std::string::npos; // live_updates.js keeps it up to date
-    around["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos;  // by copy.js
-    around["shares"] = response.part->body.find(" data-share=\"") != std::string::npos; // by controls.js
+    layout_data["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos;  // by copy.js
+    layout_data["shares"] = response.part->body.find(" data-share=\"") != std::string::npos; // by controls.js
     if (embeds_player(*response.part))
-        around["blank_player"] = app.urls.player_frame_json("", "");
+        layout_data["blank_player"] = app.urls.player_frame_json("", "");
     auto out = app.pages.wrap_in_layout(
-        *response.part, around, reader_for_request(request, who), response.rest.status);
+        *response.part, layout_data, reader_for_request(request, viewer), response.rest.status);
     if (embeds_player(*response.part))
         app.urls.allow_player(out);
-    if (auto when = response.rest.headers.get("Retry-After"))
-        out.headers.set("Retry-After", std::move(*when));
-    co_return apply_route_policies(app, to.route, std::move(out));
+    if (auto retry_after = response.rest.headers.get("Retry-After"))
+        out.headers.set("Retry-After", std::move(*retry_after));
+    co_return apply_route_policies(app, upstream.route, std::move(out));
 }
 
-// Sets `shelf` if the shop has something for the front page. Returns the rest of the shop's response.
-async::task<http::response> fetch_storefront(
-    gateway& app, http::request& request, const upstream_route& shop, std::optional<site::page_part>& shelf)
+// Sets `storefront` if the shop has something for the front page. Returns the rest of the shop's response.
+async::task<http::response> fetch_storefront(gateway& app, http::request& request, const upstream_route& shop,
+    std::optional<site::page_part>& storefront)
 {
     visitor anonymous;
     anonymous.language = reader_of(request).language;
@@ -166,7 +167,7 @@ async::task<http::response> fetch_storefront(
     auto taken = co_await fetch_fragment(
         app, request, anonymous, shop.client, shop.daemon, shop.route.path + "?front=1");
     if (taken.rest.status == 200)
-        shelf = std::move(taken.part);
+        storefront = std::move(taken.part);
     co_return std::move(taken.rest);
 }
 
@@ -175,22 +176,23 @@ async::task<http::response> redirect_to_health(gateway&, http::request&, const v
     co_return http::response::redirect(std::string(health_path));
 }
 
-bool is_health_section(const upstream_route& to)
+bool is_health_section(const upstream_route& upstream)
 {
-    return to.route.method == "GET" && std::ranges::any_of(to.daemon.navigation, [&](const auto& e) {
-        return e.place == slices::menu_location::health && e.path == to.route.path;
-    });
+    return upstream.route.method == "GET" &&
+           std::ranges::any_of(upstream.daemon.navigation, [&](const auto& e) {
+               return e.place == slices::menu_location::health && e.path == upstream.route.path;
+           });
 }
 
 // The school's front page shows an anonymous visitor what is on sale. If nothing is, or the shop does not answer,
-// `plain` shows the page without it.
+// `fallback` shows the page without it.
 async::task<http::response> home_page_with_storefront(
-    gateway& app, http::request& request, upstream_route_ptr shop, http::handler plain)
+    gateway& app, http::request& request, upstream_route_ptr shop, http::handler fallback)
 {
-    std::optional<site::page_part> shelf;
-    const auto signed_in = co_await find_visitor(app, request);
+    std::optional<site::page_part> storefront;
+    const auto signed_in = co_await find_viewer(app, request);
     if (!signed_in) {
-        const user_limits::work probe = [&] { return fetch_storefront(app, request, *shop, shelf); };
+        const user_limits::work probe = [&] { return fetch_storefront(app, request, *shop, storefront); };
         try {
             co_await app.user_limits.run_for_anonymous(
                 shop->daemon.name, caller_network(request), request, probe);
@@ -199,9 +201,9 @@ async::task<http::response> home_page_with_storefront(
             request.log.warning("rendering the home page without the storefront", {{"detail", no.what()}});
         }
     }
-    if (!shelf)
-        co_return co_await plain(request);
-    const user_limits::work render = [&] { return storefront_page(app, request, shelf->body); };
+    if (!storefront)
+        co_return co_await fallback(request);
+    const user_limits::work render = [&] { return storefront_page(app, request, storefront->body); };
     co_return co_await run_in_database_share(app, request, render);
 }
 
@@ -224,11 +226,11 @@ std::string mini_app_html(site::page_part part)
 }
 
 async::task<http::response> proxy_mini_app_fragment(
-    gateway& app, http::request& request, const visitor& who, const upstream_route& to)
+    gateway& app, http::request& request, const visitor& viewer, const upstream_route& upstream)
 {
-    if (to.route.fresh)
-        require_fresh_sign_in(who);
-    auto response = co_await call_upstream_or_error(app, request, who, to, upstream_error_in_app);
+    if (upstream.route.fresh)
+        require_fresh_sign_in(viewer);
+    auto response = co_await call_upstream_or_error(app, request, viewer, upstream, upstream_error_in_app);
     if (response.part)
         co_return http::response::html(response.rest.status, mini_app_html(std::move(*response.part)));
     // The app's script follows no redirect: it shows the page that Location names.
@@ -247,9 +249,9 @@ http::response upstream_error_json(const gateway&, int status, const reader&)
 }
 
 async::task<http::response> proxy_api_call(
-    gateway& app, http::request& request, const visitor& who, const upstream_route& to)
+    gateway& app, http::request& request, const visitor& viewer, const upstream_route& upstream)
 {
-    auto response = co_await call_upstream_or_error(app, request, who, to, upstream_error_json);
+    auto response = co_await call_upstream_or_error(app, request, viewer, upstream, upstream_error_json);
     if (response.part)
         co_return upstream_error_json(app, 502, {});
     co_return std::move(response.rest);
@@ -262,20 +264,20 @@ std::string provider_limit_key(const http::request& request)
 }
 
 async::task<http::response> proxy_webhook_throttled(
-    gateway& app, http::request& request, const upstream_route& to)
+    gateway& app, http::request& request, const upstream_route& upstream)
 {
     const visitor nobody;
-    const user_limits::work respond = [&] { return proxy_api_call(app, request, nobody, to); };
+    const user_limits::work respond = [&] { return proxy_api_call(app, request, nobody, upstream); };
     co_return co_await app.user_limits.run_for_anonymous(
-        to.daemon.name, provider_limit_key(request), request, respond);
+        upstream.daemon.name, provider_limit_key(request), request, respond);
 }
 
 // The daemon itself authenticates a provider, by the request's signature.
 async::task<http::response> proxy_provider_webhook(
-    gateway& app, http::request& request, upstream_route_ptr to)
+    gateway& app, http::request& request, upstream_route_ptr upstream)
 {
     try {
-        co_return co_await proxy_webhook_throttled(app, request, *to);
+        co_return co_await proxy_webhook_throttled(app, request, *upstream);
     }
     catch (const request_error& error) {
         co_return http::response::error(400, error.slug(), error.message(), error.field());
@@ -288,14 +290,14 @@ async::task<http::response> proxy_provider_webhook(
 // Only the daemon knows whether the secret in a provider's URL is valid. It answers OPTIONS at that URL with 204 or
 // 404 (site::inner_route::has_valid_secret), and changes nothing.
 async::task<std::optional<body_sender>> identify_webhook_sender(
-    gateway& app, http::request& request, upstream_route_ptr to)
+    gateway& app, http::request& request, upstream_route_ptr upstream)
 {
-    const auto response = co_await proxy_provider_webhook(app, request, options_route_of(*to));
+    const auto response = co_await proxy_provider_webhook(app, request, options_route_of(*upstream));
     if (response.status == 204)
         co_return body_sender{provider_limit_key(request)};
     if (response.status == 400 || response.status == 404)
         co_return std::nullopt;
-    throw base::dependency_down(to->daemon.name + " could not verify the provider webhook URL");
+    throw base::dependency_down(upstream->daemon.name + " could not verify the provider webhook URL");
 }
 
 // ---- The table ----
@@ -313,44 +315,49 @@ access_level access_level_of(const slices::route& route)
         route.path + " requires the scope '" + route.scope + "', which no slice.json declares");
 }
 
-page_handler make_upstream_page(const upstream_route_ptr& to, decltype(&proxy_page) proxy)
+page_handler make_upstream_page(const upstream_route_ptr& upstream, decltype(&proxy_page) proxy)
 {
     const auto forward_to = [proxy](upstream_route_ptr target) {
-        return [proxy, target](gateway& app, http::request& request, const visitor& who) {
-            return proxy(app, request, who, *target);
+        return [proxy, target](gateway& app, http::request& request, const visitor& viewer) {
+            return proxy(app, request, viewer, *target);
         };
     };
-    const page_handler show(forward_to(to), to->daemon.name);
-    return site::needs_upload_check(to->route) ? show.with_upload_check(forward_to(options_route_of(*to)))
-                                               : show;
+    const page_handler show(forward_to(upstream), upstream->daemon.name);
+    return site::needs_upload_check(upstream->route)
+               ? show.with_upload_check(forward_to(options_route_of(*upstream)))
+               : show;
 }
 
-guarded_handler make_proxy_handler(gateway& app, const upstream_route_ptr& to)
+guarded_handler make_proxy_handler(gateway& app, const upstream_route_ptr& upstream)
 {
-    if (is_health_section(*to))
-        return with_staff_auth(app, to->route.needs, redirect_to_health);
-    const auto show = make_upstream_page(to, proxy_page);
-    switch (to->route.open_to) {
+    if (is_health_section(*upstream))
+        return with_staff_auth(app, upstream->route.needs, redirect_to_health);
+    const auto show = make_upstream_page(upstream, proxy_page);
+    switch (upstream->route.open_to) {
     case slices::audience::anybody:
         return with_optional_auth(app, show);
     case slices::audience::students:
         return with_session_auth(app, show);
     case slices::audience::staff:
-        return with_staff_auth(app, to->route.needs, show);
+        return with_staff_auth(app, upstream->route.needs, show);
     case slices::audience::authors:
-        return with_role_auth(app, {role::author, role::admin}, show, to->route.needs);
+        return with_role_auth(app, {role::author, role::admin}, show, upstream->route.needs);
     case slices::audience::admins:
         return with_role_auth(app, {role::admin}, show);
     case slices::audience::tools: {
         const api_handler handle(
-            [to](gateway& gate, api_call& call) { return proxy_api_call(gate, call.request, call.who, *to); },
-            to->daemon.name, to->route.waits);
-        return with_api_auth(
-            app, {to->route.scope, access_level_of(to->route), false, to->route.needs}, handle);
+            [upstream](gateway& gate, api_call& call) {
+                return proxy_api_call(gate, call.request, call.viewer, *upstream);
+            },
+            upstream->daemon.name, upstream->route.waits);
+        return with_api_auth(app,
+            {upstream->route.scope, access_level_of(upstream->route), false, upstream->route.needs}, handle);
     }
     case slices::audience::providers:
-        return {[&app, to](http::request& request) { return proxy_provider_webhook(app, request, to); },
-            [&app, to](http::request& request) { return identify_webhook_sender(app, request, to); }};
+        return {[&app, upstream](
+                    http::request& request) { return proxy_provider_webhook(app, request, upstream); },
+            [&app, upstream](
+                http::request& request) { return identify_webhook_sender(app, request, upstream); }};
     }
     throw std::logic_error("unhandled route audience");
 }
@@ -371,10 +378,10 @@ http::route make_route(gateway& app, const slices::route& route, std::string pat
 }
 
 // Adds two routes: the app's shell at the page's URL, and the fragment that the shell shows there.
-void add_mini_app_routes(gateway& app, const upstream_route_ptr& to, std::vector<http::route>& out)
+void add_mini_app_routes(gateway& app, const upstream_route_ptr& upstream, std::vector<http::route>& out)
 {
-    const auto show = make_upstream_page(to, proxy_mini_app_fragment);
-    const auto& route = to->route;
+    const auto show = make_upstream_page(upstream, proxy_mini_app_fragment);
+    const auto& route = upstream->route;
     const bool is_page = route.method == "GET";
     if (is_page)
         out.push_back({"GET", "/app" + route.path,
@@ -384,32 +391,32 @@ void add_mini_app_routes(gateway& app, const upstream_route_ptr& to, std::vector
 }
 
 void require_no_route_conflict(
-    const std::vector<http::route>& own, const upstream_daemon& daemon, const slices::route& route)
+    const std::vector<http::route>& local_routes, const upstream_daemon& daemon, const slices::route& route)
 {
-    for (const auto& mine : own)
-        if (slices::patterns_overlap(mine.pattern, route.path))
+    for (const auto& local_route : local_routes)
+        if (slices::patterns_overlap(local_route.pattern, route.path))
             throw std::logic_error("services/" + daemon.name + "/slice.json: the path '" + route.path +
-                                   "' conflicts with the route '" + mine.pattern + "' of web-gateway");
+                                   "' conflicts with the route '" + local_route.pattern + "' of web-gateway");
 }
 
 } // namespace
 
 async::task<std::vector<health_section>> fetch_health_sections(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
     std::vector<health_section> out;
     if (app.upstreams == nullptr)
         co_return out;
     for (const auto& daemon : app.upstreams->daemons())
         for (const auto& entry : daemon.navigation) {
-            if (entry.place != slices::menu_location::health || !may_open_menu_entry(who, entry))
+            if (entry.place != slices::menu_location::health || !may_open_menu_entry(viewer, entry))
                 continue;
-            auto reader = who;
-            reader.route_needs = entry.needs;
+            auto section_viewer = viewer;
+            section_viewer.route_needs = entry.needs;
             out.push_back({daemon.name});
             try {
                 auto response =
-                    co_await fetch_fragment(app, request, reader, *app.upstreams, daemon, entry.path);
+                    co_await fetch_fragment(app, request, section_viewer, *app.upstreams, daemon, entry.path);
                 if (response.part && response.rest.status == 200)
                     out.back().html = std::move(response.part->body);
             }
@@ -421,28 +428,30 @@ async::task<std::vector<health_section>> fetch_health_sections(
 }
 
 std::vector<http::route> with_upstream_routes(
-    gateway& app, upstream_client& upstreams, std::vector<http::route> own)
+    gateway& app, upstream_client& upstreams, std::vector<http::route> local_routes)
 {
     app.upstreams = &upstreams;
     std::vector<http::route> out;
     for (const auto& daemon : upstreams.daemons())
         for (const auto& route : daemon.routes) {
-            require_no_route_conflict(own, daemon, route);
-            const auto to = std::make_shared<const upstream_route>(upstream_route{upstreams, daemon, route});
-            out.push_back(make_route(app, route, route.path, make_proxy_handler(app, to)));
+            require_no_route_conflict(local_routes, daemon, route);
+            const auto upstream =
+                std::make_shared<const upstream_route>(upstream_route{upstreams, daemon, route});
+            out.push_back(make_route(app, route, route.path, make_proxy_handler(app, upstream)));
             if (is_legacy_api_path(route.path))
                 use_legacy_errors(out.back());
             if (route.app)
-                add_mini_app_routes(app, to, out);
+                add_mini_app_routes(app, upstream, out);
             if (route.role == slices::page_role::shop && route.open_to == slices::audience::anybody)
-                for (auto& home : own)
+                for (auto& home : local_routes)
                     if (home.method == "GET" && home.pattern == "/")
-                        home.handler = [&app, to, plain = home.handler](http::request& request) {
-                            return home_page_with_storefront(app, request, to, plain);
+                        home.handler = [&app, upstream, fallback = home.handler](http::request& request) {
+                            return home_page_with_storefront(app, request, upstream, fallback);
                         };
         }
-    own.insert(own.end(), std::make_move_iterator(out.begin()), std::make_move_iterator(out.end()));
-    return own;
+    local_routes.insert(
+        local_routes.end(), std::make_move_iterator(out.begin()), std::make_move_iterator(out.end()));
+    return local_routes;
 }
 
 } // namespace coursegate::web_gateway

@@ -25,11 +25,11 @@ struct health_section
 // What the daemons add to the Health page for this reader. A daemon that fails throws nothing: the page is needed most
 // then.
 async::task<std::vector<health_section>> fetch_health_sections(
-    gateway& app, http::request& request, const site::visitor& who);
+    gateway& app, http::request& request, const site::visitor& viewer);
 
-// Returns `own` plus the routes of all daemons. `upstreams` must outlive the server. Throws logic_error, naming both
+// Returns `local_routes` plus the routes of all daemons. `upstreams` must outlive the server. Throws logic_error, naming both
 // paths, if a daemon's path could match one of web-gateway's.
 std::vector<http::route> with_upstream_routes(
-    gateway& app, upstream_client& upstreams, std::vector<http::route> own);
+    gateway& app, upstream_client& upstreams, std::vector<http::route> local_routes);
 
 } // namespace coursegate::web_gateway

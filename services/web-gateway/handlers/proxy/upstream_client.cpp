@@ -29,8 +29,8 @@ std::vector<upstream_daemon> configured_upstreams(const std::vector<slices::slic
     std::vector<upstream_daemon> out;
     for (const auto& slice : all) {
         const auto url = urls.find(slice.service);
-        const auto is_its = [&](const daemon_token& t) { return t.daemon == slice.service; };
-        const auto token = std::find_if(tokens.begin(), tokens.end(), is_its);
+        const auto is_for_daemon = [&](const daemon_token& t) { return t.daemon == slice.service; };
+        const auto token = std::find_if(tokens.begin(), tokens.end(), is_for_daemon);
         if (url != urls.end() && token != tokens.end())
             out.push_back({slice.service, url->second, token->token, slice.routes, slice.navigation});
     }
@@ -64,10 +64,10 @@ async::task<http::streaming_response> upstream_client::send(const upstream_daemo
     http::client_request request, const site::caller& by, std::string body_hash,
     std::chrono::milliseconds max_timeout)
 {
-    site::signed_request what{
+    site::signed_request to_sign{
         request.method, request.url, request.body, site::signed_headers(request.headers)};
-    what.body_hash = body_hash;
-    request.headers.set(std::string(site::caller_header), site::sign_caller(daemon.token, what, by));
+    to_sign.body_hash = body_hash;
+    request.headers.set(std::string(site::caller_header), site::sign_caller(daemon.token, to_sign, by));
     site::announce_body(daemon.token, request.url, request);
     request.url = daemon.url + request.url;
     request.upstream = daemon.name;
@@ -78,10 +78,10 @@ async::task<http::streaming_response> upstream_client::send(const upstream_daemo
     auto response = co_await web_.open_stream(std::move(request));
     if (response)
         co_return std::move(*response);
-    const auto why = daemon.name + ": " + response.error().detail;
+    const auto message = daemon.name + ": " + response.error().detail;
     if (http::is_definitely_unsent(response.error()))
-        throw base::dependency_down(why);
-    throw upstream_error(steady_clock::now() - began < timeout ? 502 : 504, why);
+        throw base::dependency_down(message);
+    throw upstream_error(steady_clock::now() - began < timeout ? 502 : 504, message);
 }
 
 } // namespace coursegate::web_gateway

@@ -40,7 +40,7 @@ std::string mini_app_page_patterns(const std::vector<upstream_daemon>& all);
 class upstream_error : public std::runtime_error
 {
 public:
-    upstream_error(int status, const std::string& why) : std::runtime_error(why), status(status) {}
+    upstream_error(int status, const std::string& message) : std::runtime_error(message), status(status) {}
 
     int status;
 };

@@ -54,24 +54,24 @@ bool should_forward_header(const std::string& name, bool is_provider)
 http::headers build_upstream_headers(const http::request& request, bool is_provider)
 {
     http::headers out;
-    std::vector<std::string> seen;
+    std::vector<std::string> seen_names;
     for (const auto& [name, value] : request.headers.all()) {
-        auto known = base::to_lower(name);
-        if (is_proxy_header(known))
+        auto lower_name = base::to_lower(name);
+        if (is_proxy_header(lower_name))
             continue;
-        if (std::find(seen.begin(), seen.end(), known) != seen.end())
+        if (std::find(seen_names.begin(), seen_names.end(), lower_name) != seen_names.end())
             throw invalid(name, "This header must not be repeated.");
-        if (known == "content-length" && value.find_first_not_of("0123456789") != value.npos)
+        if (lower_name == "content-length" && value.find_first_not_of("0123456789") != value.npos)
             throw invalid(name, "Invalid content length.");
-        if (should_forward_header(known, is_provider))
+        if (should_forward_header(lower_name, is_provider))
             out.add(name, value);
-        seen.push_back(std::move(known));
+        seen_names.push_back(std::move(lower_name));
     }
     // For a daemon that counts visits. Nobody sees the response to a HEAD or a prefetch.
-    const bool is_seen =
+    const bool is_page_view =
         request.method == "GET" && !request.headers.get("Sec-Purpose") && !request.headers.get("Purpose");
     if (const auto agent = truncate_user_agent(request.headers.get("User-Agent").value_or(""));
-        is_seen && !agent.empty())
+        is_page_view && !agent.empty())
         out.set("Coursegate-Browser", agent);
     out.set("X-Request-Id", request.request_id);
     out.set("traceparent", request.traceparent);
@@ -82,9 +82,9 @@ http::headers build_upstream_headers(const http::request& request, bool is_provi
 // for '/', would find another path.
 const std::string& validate_path_segment(const std::string& name, const std::string& value)
 {
-    const auto is_odd = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
+    const auto is_control_char = [](char c) { return static_cast<unsigned char>(c) < ' ' || c == '\x7f'; };
     if (value == "." || value == ".." || value.find_first_of("/\\%") != value.npos ||
-        std::any_of(value.begin(), value.end(), is_odd))
+        std::any_of(value.begin(), value.end(), is_control_char))
         throw invalid(name, "Ambiguous path segment.");
     return value;
 }

@@ -21,9 +21,9 @@ struct upstream_response
 // Only a few headers pass, never a cookie or a policy, and a redirect only to a path of this site. Short responses are
 // buffered, so a truncated response is a failure and not half a page. Long responses and event streams are passed on
 // as they come, at the reader's speed; a person's long responses are throttled (bandwidth_limiter). A stream ends with
-// the session of `who`, and after ten minutes; the client then reconnects and passes all checks again. Throws
+// the session of `viewer`, and after ten minutes; the client then reconnects and passes all checks again. Throws
 // upstream_error.
 async::task<upstream_response> read_upstream_response(
-    gateway& app, http::streaming_response from, const visitor& who);
+    gateway& app, http::streaming_response from, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

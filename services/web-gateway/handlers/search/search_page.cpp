@@ -34,9 +34,9 @@ struct result_group
     std::vector<found_row> rows{}; // the best first
 };
 
-student_scope search_scope(const visitor& who, const staff_rights& may)
+student_scope search_scope(const visitor& viewer, const staff_rights& rights)
 {
-    return {may.sees_all, {may.own.begin(), may.own.end()}, who.name()};
+    return {rights.sees_all, {rights.own_courses.begin(), rights.own_courses.end()}, viewer.name()};
 }
 
 std::vector<found_row> find_pages(
@@ -70,33 +70,33 @@ found_row row_of_contact(const found_contact& person)
 }
 
 // The groups that have results; the one with the best result is first.
-std::vector<result_group> find_groups(db::transaction& tx, const visitor& who,
+std::vector<result_group> find_groups(db::transaction& tx, const visitor& viewer,
     const std::vector<searchable_page>& pages, const search_request& request)
 {
     std::vector<result_group> out{
-        {"page", std::string(say("Pages")), right::member, find_pages(tx, pages, request)},
-        {"contact", std::string(say("Contacts"))}};
-    const auto of_students = rights_of(who, right::students);
+        {"page", std::string(msg("Pages")), right::member, find_pages(tx, pages, request)},
+        {"contact", std::string(msg("Contacts"))}};
+    const auto student_rights = rights_of(viewer, right::students);
     std::vector<found_contact> people;
-    if (of_students.is_staff())
-        people = search_contacts(tx, search_scope(who, of_students), request, request.query.words);
+    if (student_rights.is_staff())
+        people = search_contacts(tx, search_scope(viewer, student_rights), request, request.query.words);
     std::ranges::transform(people, std::back_inserter(out.back().rows), row_of_contact);
 
     // A member who sees orders but no students finds them by their buyers' names, too.
-    auto of_rows = of_students;
+    auto row_rights = student_rights;
     std::map<std::string, staff_rights> kinds;
     for (const auto& kind : slices::row_kinds("accounts.v_search_results")) {
-        const auto may = rights_of(who, kind.needs);
+        const auto may = rights_of(viewer, kind.needs);
         if (!may.is_staff())
             continue;
         kinds.emplace(kind.name, may);
         out.push_back({kind.name, kind.title, kind.needs});
         if (kind.needs != right::member)
-            of_rows.own.insert(may.own.begin(), may.own.end());
+            row_rights.own_courses.insert(may.own_courses.begin(), may.own_courses.end());
     }
-    if (!of_students.sees_all && of_rows.own != of_students.own)
+    if (!student_rights.sees_all && row_rights.own_courses != student_rights.own_courses)
         std::ranges::copy(
-            search_contacts(tx, search_scope(who, of_rows), request, ""), std::back_inserter(people));
+            search_contacts(tx, search_scope(viewer, row_rights), request, ""), std::back_inserter(people));
     for (auto& row : search_rows(tx, kinds, request, people))
         std::ranges::find(out, row.kind, &result_group::kind)->rows.push_back(std::move(row));
 
@@ -122,7 +122,7 @@ nlohmann::json result_json(const page_translator& tr, const site::contact_links&
 }
 
 // `only_kind` is empty for the preview of all kinds.
-nlohmann::json groups_json(db::transaction& tx, const page_translator& tr, const visitor& who,
+nlohmann::json groups_json(db::transaction& tx, const page_translator& tr, const visitor& viewer,
     std::vector<result_group> groups, const std::string& all_path, const std::string& only_kind)
 {
     constexpr auto max_results = static_cast<std::size_t>(max_search_results);
@@ -131,24 +131,24 @@ nlohmann::json groups_json(db::transaction& tx, const page_translator& tr, const
         if (!only_kind.empty() && group.kind != only_kind)
             continue;
         const auto found = group.rows.size();
-        const bool is_whole = !only_kind.empty() || groups.size() == 1;
-        group.rows.resize(std::min(found, is_whole ? max_results : results_in_preview));
-        nlohmann::json one{{"kind", group.kind}, {"group_title", tr.text(group.title)},
+        const bool is_expanded = !only_kind.empty() || groups.size() == 1;
+        group.rows.resize(std::min(found, is_expanded ? max_results : results_in_preview));
+        nlohmann::json item{{"kind", group.kind}, {"group_title", tr.text(group.title)},
             {"count", std::to_string(std::min(found, max_results)) + (found > max_results ? "+" : "")},
-            {"is_cut", is_whole && found > max_results}};
-        if (!is_whole && found > group.rows.size())
-            one["more_path"] = all_path + "&kind=" + group.kind;
-        const site::contact_links links(tx, who, group.rows, &found_row::user_id, group.needs);
+            {"is_cut", is_expanded && found > max_results}};
+        if (!is_expanded && found > group.rows.size())
+            item["more_path"] = all_path + "&kind=" + group.kind;
+        const site::contact_links links(tx, viewer, group.rows, &found_row::user_id, group.needs);
         for (const auto& row : group.rows)
-            one["results"].push_back(result_json(tr, links, row));
-        out.push_back(std::move(one));
+            item["results"].push_back(result_json(tr, links, row));
+        out.push_back(std::move(item));
     }
     return out;
 }
 
 } // namespace
 
-async::task<http::response> search_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> search_page(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto words = validate_line(query.text("q").value_or(""), "q", max_query_length);
@@ -157,24 +157,24 @@ async::task<http::response> search_page(gateway& app, http::request& request, co
     const auto all_path = std::string(search_path) + "?q=" + base::percent_encode(words);
     nlohmann::json data{{"site_search", words}, {"all_path", only_kind.empty() ? std::string() : all_path}};
     if (!words.empty()) {
-        const page_translator tr(app.pages, who);
+        const page_translator tr(app.pages, viewer);
         auto body = [&](db::transaction& tx) {
             set_search_timeout(tx);
-            const auto pages = list_searchable_pages(tx, app, who);
-            auto wanted = make_search_request(tx, input::parse_search_query(words), false);
-            auto groups = find_groups(tx, who, pages, wanted);
+            const auto pages = list_searchable_pages(tx, app, viewer);
+            auto search = make_search_request(tx, input::parse_search_query(words), false);
+            auto groups = find_groups(tx, viewer, pages, search);
             if (groups.empty()) {
-                wanted = make_search_request(tx, {.words = wanted.query.words}, true);
-                groups = find_groups(tx, who, pages, wanted);
+                search = make_search_request(tx, {.words = search.query.words}, true);
+                groups = find_groups(tx, viewer, pages, search);
             }
-            auto shown = groups_json(tx, tr, who, std::move(groups), all_path, only_kind);
+            auto shown = groups_json(tx, tr, viewer, std::move(groups), all_path, only_kind);
             return nlohmann::json{{"none", shown.empty()},
-                {"is_similar", wanted.allows_typos && !shown.empty()}, {"groups", shown}};
+                {"is_similar", search.allows_typos && !shown.empty()}, {"groups", shown}};
         };
-        const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(who.user_id));
+        const auto alone = co_await app.user_limits.acquire_heavy_slot(base::to_string(viewer.user_id));
         data.update(co_await app.db.snapshot(body));
     }
-    co_return render_admin_page(app, who, search_path, "search", std::move(data));
+    co_return render_admin_page(app, viewer, search_path, "search", std::move(data));
 }
 
 } // namespace coursegate::web_gateway

@@ -21,41 +21,41 @@ struct builtin_page
 };
 
 constexpr auto builtin_subpages = std::to_array<builtin_page>({
-    {"/admin/students/import", say("Import students"), site::right::owner},
-    {"/profile", say("Profile"), site::right::member},
-    {"/profile/second-factor", say("Two-factor authentication"), site::right::member},
+    {"/admin/students/import", msg("Import students"), site::right::owner},
+    {"/profile", msg("Profile"), site::right::member},
+    {"/profile/second-factor", msg("Two-factor authentication"), site::right::member},
 });
 
 // Their paths follow the course's.
 constexpr auto builtin_course_tabs = std::to_array<builtin_page>({
-    {"", say("Lessons"), site::right::member},
-    {"#lessons", say("Videos"), site::right::course},
-    {"#links", say("Links for Stepik"), site::right::course},
-    {"/rules", say("Access rules"), site::right::course},
-    {"/settings", say("Course settings"), site::right::member},
-    {"/settings#subscription", say("Subscription"), site::right::course},
-    {"#lessons", say("Free lessons"), site::right::course},
-    {"/team", say("Team"), site::right::member},
+    {"", msg("Lessons"), site::right::member},
+    {"#lessons", msg("Videos"), site::right::course},
+    {"#links", msg("Links for Stepik"), site::right::course},
+    {"/rules", msg("Access rules"), site::right::course},
+    {"/settings", msg("Course settings"), site::right::member},
+    {"/settings#subscription", msg("Subscription"), site::right::course},
+    {"#lessons", msg("Free lessons"), site::right::course},
+    {"/team", msg("Team"), site::right::member},
 });
 
-bool may_open_daemon_page(const gateway& app, const site::visitor& who, const std::string& path)
+bool may_open_daemon_page(const gateway& app, const site::visitor& viewer, const std::string& path)
 {
     if (app.upstreams != nullptr)
         for (const auto& daemon : app.upstreams->daemons())
             for (const auto& r : daemon.routes)
                 if (r.method == "GET" && r.path == path)
-                    return may_open_menu_entry(who, {path, {}, r.open_to, r.needs});
+                    return may_open_menu_entry(viewer, {path, {}, r.open_to, r.needs});
     return false;
 }
 
 } // namespace
 
 std::vector<searchable_page> list_searchable_pages(
-    db::transaction& tx, const gateway& app, const site::visitor& who)
+    db::transaction& tx, const gateway& app, const site::visitor& viewer)
 {
     std::vector<searchable_page> out;
     const auto page_titled = [&](std::string_view english) {
-        const auto title = app.pages.text(who.language, english);
+        const auto title = app.pages.text(viewer.language, english);
         return searchable_page{title, title + " " + std::string(english), {}};
     };
     const auto add_page = [&](std::string_view english, std::string_view path) {
@@ -63,7 +63,7 @@ std::vector<searchable_page> list_searchable_pages(
     };
     const auto courses = list_courses(tx);
     const auto add_course_tab = [&](const slices::navigation_entry& tab, const std::string& after_id) {
-        const auto may = rights_of(who, tab.needs);
+        const auto may = rights_of(viewer, tab.needs);
         auto& page = out.emplace_back(page_titled(tab.title));
         for (const auto& c : courses)
             if (tab.open_to == slices::audience::staff ? may.can_view(c.id) : may.can_edit(c.id))
@@ -71,7 +71,7 @@ std::vector<searchable_page> list_searchable_pages(
     };
 
     for (auto entry : all_menu_entries(app)) {
-        if (!may_open_menu_entry(who, entry) || entry.place == slices::menu_location::health)
+        if (!may_open_menu_entry(viewer, entry) || entry.place == slices::menu_location::health)
             continue;
         if (entry.place == slices::menu_location::course) {
             entry.path += "?course=";
@@ -80,16 +80,16 @@ std::vector<searchable_page> list_searchable_pages(
         }
         add_page(entry.title, entry.path);
         if (entry.place == slices::menu_location::create) {
-            const auto create = page_titled(say("Create"));
+            const auto create = page_titled(msg("Create"));
             out.back().title = create.title + " › " + out.back().title;
             out.back().words += " " + create.words;
         }
     }
     for (const auto& page : builtin_subpages)
-        if (rights_of(who, page.needs).is_staff())
+        if (rights_of(viewer, page.needs).is_staff())
             add_page(page.title, page.path);
     for (const auto& page : list_staff_subpages(tx))
-        if (may_open_daemon_page(app, who, page.path))
+        if (may_open_daemon_page(app, viewer, page.path))
             add_page(page.page_name, page.path);
     for (const auto& tab : builtin_course_tabs)
         add_course_tab({"/admin/courses/", std::string(tab.title), slices::audience::staff, tab.needs},

@@ -27,6 +27,6 @@ struct searchable_page
 
 // Only those that the reader may open.
 std::vector<searchable_page> list_searchable_pages(
-    db::transaction& tx, const gateway& app, const site::visitor& who);
+    db::transaction& tx, const gateway& app, const site::visitor& viewer);
 
 } // namespace coursegate::web_gateway

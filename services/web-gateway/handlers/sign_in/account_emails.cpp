@@ -19,103 +19,103 @@ struct email_template
     std::string_view before;
     std::string_view after;
     std::string_view link_path; // the link's token, if any, is appended; empty: the token alone
-    std::string_view button = say("Sign in");
+    std::string_view button = msg("Sign in");
 };
 
 email_template email_template_for(std::string_view kind)
 {
     constexpr auto works_once =
-        say("This link can be used once and expires in one hour. If you did not request it, you can "
+        msg("This link can be used once and expires in one hour. If you did not request it, you can "
             "ignore this email.");
     if (kind == "password_link")
-        return {say("Set your password"),
-            say("We received a request to set a password for this email address. Set it here:"), works_once,
-            "/login/password/set?token=", say("Set password")};
+        return {msg("Set your password"),
+            msg("We received a request to set a password for this email address. Set it here:"), works_once,
+            "/login/password/set?token=", msg("Set password")};
     if (kind == "sign_in_link")
-        return {say("Your sign-in link"),
-            say("Here is the sign-in link you requested. It can be used once and expires in one hour:"),
-            say("If you did not request this link, you can safely ignore this email."), "/login/link?token="};
+        return {msg("Your sign-in link"),
+            msg("Here is the sign-in link you requested. It can be used once and expires in one hour:"),
+            msg("If you did not request this link, you can safely ignore this email."), "/login/link?token="};
     if (kind == "restore_access")
-        return {say("A sign-in link was created for your account"),
-            say("Your course team created a one-time sign-in link for your account, valid for 24 hours. If "
+        return {msg("A sign-in link was created for your account"),
+            msg("Your course team created a one-time sign-in link for your account, valid for 24 hours. If "
                 "you requested it, no action is needed."),
-            say("If you did not, sign out of all devices in your profile and contact the course team."),
-            "/profile", say("Open profile")};
+            msg("If you did not, sign out of all devices in your profile and contact the course team."),
+            "/profile", msg("Open profile")};
     if (kind == "email_link")
-        return {say("Verify your email"),
-            say("We received a request to add this email address to an account. To verify it, open this "
+        return {msg("Verify your email"),
+            msg("We received a request to add this email address to an account. To verify it, open this "
                 "link in the browser where you are signed in:"),
-            works_once, "/profile/email/confirm?token=", say("Verify email")};
+            works_once, "/profile/email/confirm?token=", msg("Verify email")};
     if (kind == "email_taken")
-        return {say("Your email address was entered for another account"),
-            say("We received a request to add this email address to another account. It already belongs to "
+        return {msg("Your email address was entered for another account"),
+            msg("We received a request to add this email address to another account. It already belongs to "
                 "your account, so nothing has changed."),
-            say("Sign in to your existing account:"), "/login"};
+            msg("Sign in to your existing account:"), "/login"};
     if (kind == "email_unconfirmed")
-        return {say("You cannot sign in with this email address yet"),
-            say("We received a request to sign in with this email address. Course staff added it to an "
+        return {msg("You cannot sign in with this email address yet"),
+            msg("We received a request to sign in with this email address. Course staff added it to an "
                 "account, but it must be verified before you can use it to sign in."),
-            say("Sign in with Stepik, Telegram, Google, or your access code, then verify the address in "
+            msg("Sign in with Stepik, Telegram, Google, or your access code, then verify the address in "
                 "your profile:"),
             "/login"};
     if (kind == "email_changed")
-        return {say("Your email address was changed"),
-            say("Your account email is now {email}. Use it to sign in. We will send future emails there."),
-            say("If this was not you, sign in with the new address or a linked account and change it back "
+        return {msg("Your email address was changed"),
+            msg("Your account email is now {email}. Use it to sign in. We will send future emails there."),
+            msg("If this was not you, sign in with the new address or a linked account and change it back "
                 "immediately:"),
             "/login"};
     if (kind == "telegram_code")
-        return {say("Your Telegram verification code"),
-            say("We received a request to link Telegram to your account. Send this code to the bot:"),
-            say("The code can be used once and expires in 10 minutes. Do not share it: anyone who has it "
+        return {msg("Your Telegram verification code"),
+            msg("We received a request to link Telegram to your account. Send this code to the bot:"),
+            msg("The code can be used once and expires in 10 minutes. Do not share it: anyone who has it "
                 "can sign in as you. If you did not request it, ignore this email."),
             ""};
-    return {say("Your sign-in methods have changed"),
-        say("The sign-in methods for your account have changed:"),
-        say("If this was you, no action is needed. If not, sign in and remove anything you do not "
+    return {msg("Your sign-in methods have changed"),
+        msg("The sign-in methods for your account have changed:"),
+        msg("If this was you, no action is needed. If not, sign in and remove anything you do not "
             "recognize:"),
-        "/profile", say("Open profile")};
+        "/profile", msg("Open profile")};
 }
 
 // The code comes first, so that a phone's notification shows it. The email is the same for every address.
 mail::email_message render_sign_in_email(
-    const gateway& app, const mail::queued_email& due, const std::string& secret)
+    const gateway& app, const mail::queued_email& queued, const std::string& secret)
 {
     const auto digits = secret.substr(0, email_code_digits);
     const auto text = [&](std::string_view msgid) {
-        return app.pages.text(due.language, msgid, {{"code", digits}});
+        return app.pages.text(queued.language, msgid, {{"code", digits}});
     };
     mail::email_message out;
-    out.to = due.to;
-    out.subject = text(say("{code} is your verification code"));
+    out.to = queued.to;
+    out.subject = text(msg("{code} is your verification code"));
     out.text =
-        text(say("Enter this code to sign in. It expires in 10 minutes.")) + "\n\n" + digits + "\n\n" +
-        text(say("Or use this link. It can be used once and expires in one hour:")) + "\n" +
-        mail::link_paragraph(text(say("Sign in")),
+        text(msg("Enter this code to sign in. It expires in 10 minutes.")) + "\n\n" + digits + "\n\n" +
+        text(msg("Or use this link. It can be used once and expires in one hour:")) + "\n" +
+        mail::link_paragraph(text(msg("Sign in")),
             app.urls.site + "/login/email/link?token=" + secret.substr(email_code_digits)) +
         "\n" +
         text(
-            say("Do not share the code or the link. If you did not request this email, you can ignore it.")) +
+            msg("Do not share the code or the link. If you did not request this email, you can ignore it.")) +
         "\n";
     return out;
 }
 
 mail::email_message render_account_email(
-    const gateway& app, const mail::queued_email& due, const std::string& secret, const std::string& email)
+    const gateway& app, const mail::queued_email& queued, const std::string& secret, const std::string& email)
 {
-    if (due.kind == sign_in_email_kind)
-        return render_sign_in_email(app, due, secret);
-    if (due.kind == invitation_email_kind)
-        return mail::to_email_message(due);
-    const auto content = email_template_for(due.kind);
+    if (queued.kind == sign_in_email_kind)
+        return render_sign_in_email(app, queued, secret);
+    if (queued.kind == invitation_email_kind)
+        return mail::to_email_message(queued);
+    const auto content = email_template_for(queued.kind);
     const auto text = [&](std::string_view msgid) {
-        return app.pages.text(due.language, msgid, {{"email", email}});
+        return app.pages.text(queued.language, msgid, {{"email", email}});
     };
     std::string changes;
-    if (due.kind == security_alert_email_kind) {
+    if (queued.kind == security_alert_email_kind) {
         changes = "\n";
         for (const auto& change : parse_security_changes(secret))
-            changes += "\n- " + translate_error(app.pages, due.language, change);
+            changes += "\n- " + translate_error(app.pages, queued.language, change);
     }
     const auto token = changes.empty() ? secret : std::string();
     const auto action = content.link_path.empty()
@@ -124,7 +124,7 @@ mail::email_message render_account_email(
                                   app.urls.site + std::string(content.link_path) + token);
     const auto after = "\n" + text(content.after) + "\n";
     mail::email_message out;
-    out.to = due.to;
+    out.to = queued.to;
     out.subject = text(content.subject);
     out.text = text(content.before) + changes + "\n" + (token.empty() ? after + action : action + after);
     return out;
@@ -135,18 +135,18 @@ mail::email_message render_account_email(
 mail::queue_hooks account_email_hooks(const gateway& app)
 {
     mail::queue_hooks out;
-    out.render = [&app](db::transaction& tx, const mail::queued_email& due) {
-        return std::optional(render_account_email(
-            app, due, decrypt_email_token(app.keys, due).expose(), current_recipient_email(tx, due)));
+    out.render = [&app](db::transaction& tx, const mail::queued_email& queued) {
+        return std::optional(render_account_email(app, queued, decrypt_email_token(app.keys, queued).expose(),
+            current_recipient_email(tx, queued)));
     };
     return out;
 }
 
 async::task<void> send_security_alerts(gateway& app)
 {
-    bool goes_on = true;
-    while (goes_on) {
-        goes_on = co_await app.db.transact([&](db::transaction& tx) {
+    bool has_more = true;
+    while (has_more) {
+        has_more = co_await app.db.transact([&](db::transaction& tx) {
             return dispatch_next_security_alert(tx, app.keys, app.passwords.can_send_email());
         });
     }

@@ -28,23 +28,24 @@ std::string permanent_method_path(const std::string& next)
 }
 
 async::task<std::optional<http::response>> redirect_if_delegated_session(
-    gateway& app, const visitor& who, std::string next)
+    gateway& app, const visitor& viewer, std::string next)
 {
-    const bool is_lent = co_await app.db.transact(
-        [&](db::transaction& tx) { return find_session_issuer(tx, who.session_id).has_value(); });
-    if (!is_lent)
+    const bool is_delegated = co_await app.db.transact(
+        [&](db::transaction& tx) { return find_session_issuer(tx, viewer.session_id).has_value(); });
+    if (!is_delegated)
         co_return std::nullopt;
     co_return http::response::redirect(
         "/profile/sign-in-methods?needed=1&next=" + base::percent_encode(next));
 }
 
-async::task<http::response> permanent_method_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> permanent_method_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));
-    const bool has_one = co_await app.db.transact([&](db::transaction& tx) {
-        return has_permanent_sign_in_method(tx, who.user_id) && !find_session_issuer(tx, who.session_id);
+    const bool has_method = co_await app.db.transact([&](db::transaction& tx) {
+        return has_permanent_sign_in_method(tx, viewer.user_id) &&
+               !find_session_issuer(tx, viewer.session_id);
     });
-    if (has_one)
+    if (has_method)
         co_return http::response::redirect(next);
     nlohmann::json data;
     data["next"] = next;
@@ -52,15 +53,15 @@ async::task<http::response> permanent_method_page(gateway& app, http::request& r
     data["by_email_code"] = app.passwords.can_send_email();
     data["methods"] = nlohmann::json::array();
     for (const auto provider : enabled_providers(app)) {
-        nlohmann::json one;
-        one["method"] = name_of(provider);
-        one["label"] = app.pages.text(
-            who.language, say("Sign in with {method}"), {{"method", std::string(title_of(provider))}});
-        data["methods"].push_back(std::move(one));
+        nlohmann::json item;
+        item["method"] = name_of(provider);
+        item["label"] = app.pages.text(
+            viewer.language, msg("Sign in with {method}"), {{"method", std::string(title_of(provider))}});
+        data["methods"].push_back(std::move(item));
     }
     data["by_bot"] = has_bot(app) && !enabled_providers(app).contains(identity_provider::telegram);
-    data["by_password"] = is_sign_in_method_enabled(app, "password") && !is_placeholder_email(who.email);
-    co_return app.pages.render("choose_sign_in_method", data, reader_of(who));
+    data["by_password"] = is_sign_in_method_enabled(app, "password") && !is_placeholder_email(viewer.email);
+    co_return app.pages.render("choose_sign_in_method", data, reader_of(viewer));
 }
 
 } // namespace coursegate::web_gateway

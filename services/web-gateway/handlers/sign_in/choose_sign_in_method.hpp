@@ -15,8 +15,9 @@ std::string permanent_method_path(const std::string& next);
 // For what would outlive a delegated session, such as a key or a second factor: a redirect to that page, which leads
 // back to `next`. Nothing if the session is the owner's own.
 async::task<std::optional<http::response>> redirect_if_delegated_session(
-    gateway& app, const visitor& who, std::string next);
+    gateway& app, const visitor& viewer, std::string next);
 
-async::task<http::response> permanent_method_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> permanent_method_page(
+    gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -68,34 +68,34 @@ std::string stepik_sign_in_url(const gateway& app, const std::string& path)
 }
 
 // A session always gets the same link for one state, so a reload or a crash changes nothing.
-async::task<http::response> connect_telegram_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> connect_telegram_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto signed_state = request.query.get("state").value_or("");
     const auto state = read_telegram_state(app, signed_state);
     if (!state || state->expires_at <= base::now())
-        co_return render_message_page(app, reader_of(who), 404, say("Invalid or expired link"),
-            say("To get a new link, return to Telegram, and reopen the app or send /link to the bot."),
+        co_return render_message_page(app, reader_of(viewer), 404, msg("Invalid or expired link"),
+            msg("To get a new link, return to Telegram, and reopen the app or send /link to the bot."),
             "/dashboard");
-    require_fresh_sign_in(who);
+    require_fresh_sign_in(viewer);
 
-    opened_invitation link{.user_id = who.user_id,
+    opened_invitation link{.user_id = viewer.user_id,
         .telegram_id = state->telegram_id,
-        .session_id = who.session_id,
+        .session_id = viewer.session_id,
         .lesson_id = query_reader(request).id("lesson")};
     const auto token =
-        base::to_hex(app.keys.hmac("telegram_return", base::to_string(who.session_id) + signed_state)
+        base::to_hex(app.keys.hmac("telegram_return", base::to_string(viewer.session_id) + signed_state)
                 .substr(0, short_hmac_bytes));
     co_await app.db.transact([&](db::transaction& tx) {
-        link.allows_merge = can_offer_merge(tx, who);
-        save_return_link(tx, base::sha256(token), link, who.auth.signed_in_at + fresh_sign_in_window);
+        link.allows_merge = can_offer_merge(tx, viewer);
+        save_return_link(tx, base::sha256(token), link, viewer.auth.signed_in_at + fresh_sign_in_window);
     });
 
     nlohmann::json data;
-    data["account"] = display_email(who.email);
+    data["account"] = display_email(viewer.email);
     data["start"] = "link_" + token;
     data["bot_url"] =
         state->bot.empty() ? "" : app.urls.telegram_links + "/" + base::percent_encode(state->bot);
-    co_return app.pages.render("connect_telegram", data, reader_of(who));
+    co_return app.pages.render("connect_telegram", data, reader_of(viewer));
 }
 
 } // namespace coursegate::web_gateway

@@ -18,6 +18,7 @@ std::string connect_telegram_path(const gateway& app, std::int64_t telegram_id, 
 std::string stepik_sign_in_url(const gateway& app, const std::string& path);
 
 // GET /connect/telegram?state=&lesson=
-async::task<http::response> connect_telegram_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> connect_telegram_page(
+    gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -58,13 +58,13 @@ nlohmann::json last_method_json(const gateway& app, const http::request& request
             {"label", app.pages.text(language, label, args)}, {"address", address}};
     };
     if (const auto w = parse_provider(last); w && enabled_providers(app).contains(*w))
-        offer(say("You last signed in with {method} on this browser."), say("Sign in with {method}"),
+        offer(msg("You last signed in with {method} on this browser."), msg("Sign in with {method}"),
             provider_sign_in_path(*w, next), title_of(*w));
     else if (last == "password" && is_sign_in_method_enabled(app, "password"))
-        offer(say("You last signed in with a password on this browser."), say("Sign in with password"),
+        offer(msg("You last signed in with a password on this browser."), msg("Sign in with password"),
             with_next_param("/login/password", next));
     else if (last == "mail_link" && is_sign_in_method_enabled(app, "email"))
-        offer(say("You last signed in with email on this browser."), say("Sign in with email"),
+        offer(msg("You last signed in with email on this browser."), msg("Sign in with email"),
             with_next_param("/login", next));
     return out;
 }
@@ -72,18 +72,18 @@ nlohmann::json last_method_json(const gateway& app, const http::request& request
 http::response existing_account_prompt(
     const gateway& app, const http::request& request, identity_provider provider, const std::string& next)
 {
-    const auto who = reader_of(request);
+    const auto seen_by = reader_of(request);
     auto data = last_method_json(
         app, request, with_next_param("/login/add-method?method=" + std::string(name_of(provider)), next));
     if (last_sign_in_method(request) == name_of(provider)) { // its button would lead back here
         data.erase("last");
         data["same"]["method"] = title_of(provider);
     }
-    data["unknown"] = app.pages.text(who.language, say("We found no account for this {method} sign-in."),
+    data["unknown"] = app.pages.text(seen_by.language, msg("We found no account for this {method} sign-in."),
         {{"method", std::string(title_of(provider))}});
-    data["anew"] = with_next_param(provider_sign_in_path(provider, "") + "?anew=1", next);
+    data["new_account_path"] = with_next_param(provider_sign_in_path(provider, "") + "?new_account=1", next);
     data["here"] = with_next_param("/login", next);
-    auto out = app.pages.render("existing_account_prompt", data, who);
+    auto out = app.pages.render("existing_account_prompt", data, seen_by);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
@@ -92,24 +92,25 @@ http::response unlinked_telegram_page(
     const gateway& app, const http::request& request, const std::string& next)
 {
     return sign_in_error_page(app, request, 403,
-        say("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
+        msg("This {method} account is not linked to any user. Sign in another way and confirm linking it. "
             "After that, you can sign in with {method}."),
         title_of(identity_provider::telegram), with_next_param("/login/add-method?method=telegram", next));
 }
 
-async::task<http::response> add_sign_in_method_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> add_sign_in_method_page(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto next = safe_redirect_path(request.query.get("next").value_or(""));
     const auto provider = parse_provider(request.query.get("method").value_or(""));
     const auto linked = co_await app.db.transact(
-        [&](db::transaction& tx) { return list_verified_identities(tx, who.user_id); });
+        [&](db::transaction& tx) { return list_verified_identities(tx, viewer.user_id); });
     if (!provider || !enabled_providers(app).contains(*provider) || linked.contains(*provider))
         co_return http::response::redirect(next);
     nlohmann::json data;
     data["method"] = title_of(*provider);
     data["method_name"] = name_of(*provider);
     data["next"] = next;
-    co_return app.pages.render("add_sign_in_method", data, reader_of(who));
+    co_return app.pages.render("add_sign_in_method", data, reader_of(viewer));
 }
 
 } // namespace coursegate::web_gateway

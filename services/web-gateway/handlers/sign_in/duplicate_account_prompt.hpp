@@ -34,6 +34,7 @@ http::response unlinked_telegram_page(
     const gateway& app, const http::request& request, const std::string& next);
 
 // GET /login/add-method?method=&next=: after "yes", offers to link the method that the person tried first.
-async::task<http::response> add_sign_in_method_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> add_sign_in_method_page(
+    gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

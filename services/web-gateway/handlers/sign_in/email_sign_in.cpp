@@ -26,14 +26,14 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr auto wrong_email_code_text = say("Incorrect verification code. Check the email and try again.");
+constexpr auto wrong_email_code_text = msg("Incorrect verification code. Check the email and try again.");
 constexpr auto code_expired_text =
-    say("This code has expired. Use the link in the same email or request a new code.");
-constexpr auto code_length_text = say("The verification code has 8 digits.");
+    msg("This code has expired. Use the link in the same email or request a new code.");
+constexpr auto code_length_text = msg("The verification code has 8 digits.");
 constexpr auto email_link_expired_text =
-    say("This link has already been used or is more than an hour old. Request a new one.");
+    msg("This link has already been used or is more than an hour old. Request a new one.");
 constexpr auto too_many_emails_text =
-    say("If you already received an email, its link is valid for one hour.");
+    msg("If you already received an email, its link is valid for one hour.");
 
 // The fields of all forms here; those that a form lacks are empty.
 struct email_form
@@ -55,7 +55,7 @@ email_form parse_email_form(const http::request& request)
         auto submitted = form::parse(request.body);
         email_form out{submitted.text("csrf"), submitted.text_or("email", ""), submitted.text_or("next", ""),
             submitted.text_or("id", ""), submitted.text_or("code", ""), submitted.text_or("token", ""),
-            submitted.text_or("anew", "") == "on"};
+            submitted.text_or("new_account", "") == "on"};
         submitted.reject_unread_fields();
         return out;
     }
@@ -124,12 +124,12 @@ async::task<http::response> request_email_code(
     pending.email = normalized_email_or_empty(submitted.email);
     pending.next = submitted.next.empty() ? std::string() : safe_redirect_path(submitted.next);
     const auto keys = email_request_keys(app, request, submitted.email, "email_letter");
-    auto mine = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
-    auto wait = mine.wait;
+    auto attempt = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
+    auto wait = attempt.wait;
     if (!wait) {
         wait = co_await app.db.transact(
             [&](db::transaction& tx) { return queue_code_email(tx, app, request, keys, pending); });
-        mine.record_failure();
+        attempt.record_failure();
     }
     if (!wait)
         co_return uncached_redirect(
@@ -144,10 +144,10 @@ async::task<http::response> request_email_code(
 
 // ---- Signing in ----
 
-bool needs_account_prompt(const http::request& request, email_match_status how)
+bool needs_account_prompt(const http::request& request, email_match_status match_status)
 {
-    return how == email_match_status::is_new ? is_returning_browser(request)
-                                             : how != email_match_status::can_sign_in;
+    return match_status == email_match_status::is_new ? is_returning_browser(request)
+                                                      : match_status != email_match_status::can_sign_in;
 }
 
 // False if the person must first choose; then nothing has changed.
@@ -162,23 +162,23 @@ bool complete_email_sign_in(db::transaction& tx, const gateway& app, const http:
         tx, pending.sign_in_id, derive_email_secrets(app, request, "").browser_hash)
                                .has_value();
     consume_email_sign_in(tx, pending.sign_in_id);
-    visitor who;
-    who.user_id = find_or_create_by_email(
-        tx, app.keys, who.as_actor(request), pending.email, found, reader_of(request).language);
+    visitor viewer;
+    viewer.user_id = find_or_create_by_email(
+        tx, app.keys, viewer.as_actor(request), pending.email, found, reader_of(request).language);
     auto session = prepare_session(
         request, derive_session_token(app, request, derive_link_token(app, pending.sign_in_id)), "mail_link");
-    session.user_id = who.user_id;
-    start_session(tx, who.as_actor(request), session);
+    session.user_id = viewer.user_id;
+    start_session(tx, viewer.as_actor(request), session);
     if (!has_asked)
         mark_session_as_forwardable(tx, session.session_id);
     return true;
 }
 
 async::task<http::response> redirect_after_verification(
-    gateway& app, const http::request& request, const email_sign_in& pending, bool is_in)
+    gateway& app, const http::request& request, const email_sign_in& pending, bool is_signed_in)
 {
     const auto token = derive_link_token(app, pending.sign_in_id);
-    if (!is_in)
+    if (!is_signed_in)
         co_return uncached_redirect("/login/email/link?token=" + token);
     count_sign_in("signed_in");
     const auto session_token = derive_session_token(app, request, token);
@@ -224,8 +224,8 @@ async::task<http::response> handle_expired_code(
 {
     if (const auto id = base::parse_uuid(submitted.id); id.has_value()) {
         const auto token = derive_session_token(app, request, derive_link_token(app, *id));
-        const bool is_in = co_await is_session_active(app, token);
-        if (is_in) {
+        const bool is_signed_in = co_await is_session_active(app, token);
+        if (is_signed_in) {
             const auto first = co_await landing_path(app, token, submitted.next);
             co_return signed_in_response(token, first, "mail_link");
         }
@@ -257,19 +257,19 @@ async::task<http::response> verify_submitted_code(
     if (digits.size() != email_code_digits) // no guess
         co_return co_await render_code_page(app, request, *pending, code_length_text, 422);
     const auto entered = derive_email_secrets(app, request, digits);
-    email_code_result tried;
-    const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
-        tried = verify_email_code(tx, pending->email, entered);
-        return tried.matching && complete_email_sign_in(tx, app, request, *tried.matching, false);
+    email_code_result result;
+    const bool is_signed_in = co_await app.db.transact([&](db::transaction& tx) {
+        result = verify_email_code(tx, pending->email, entered);
+        return result.matching && complete_email_sign_in(tx, app, request, *result.matching, false);
     });
-    if (tried.matching)
-        co_return co_await redirect_after_verification(app, request, *tried.matching, is_in);
+    if (result.matching)
+        co_return co_await redirect_after_verification(app, request, *result.matching, is_signed_in);
     const auto still_open = co_await find_pending_sign_in(app, request, submitted.id);
     if (!still_open) // the button was pressed twice
         co_return co_await handle_expired_code(app, request, submitted);
     log_failed_sign_in(app, request, "email", "wrong", pending->email);
     co_return co_await render_code_page(
-        app, request, *pending, tried.may_try_again ? wrong_email_code_text : code_expired_text, 422);
+        app, request, *pending, result.may_try_again ? wrong_email_code_text : code_expired_text, 422);
 }
 
 // ---- The link ----
@@ -280,7 +280,7 @@ async::task<http::response> handle_expired_link(
 {
     const auto next = co_await app.db.transact(
         [&](db::transaction& tx) { return email_link_return_path(tx, base::sha256(token)); });
-    const auto here = co_await find_visitor(app, request);
+    const auto here = co_await find_viewer(app, request);
     if (here)
         co_return uncached_redirect(safe_redirect_path(next));
     log_failed_sign_in(app, request, "email", "refused");
@@ -290,32 +290,32 @@ async::task<http::response> handle_expired_link(
 async::task<http::response> handle_link_page(
     gateway& app, http::request& request, const email_form& submitted)
 {
-    auto how = email_match_status::is_new;
+    auto match_status = email_match_status::is_new;
     const auto pending = co_await app.db.transact([&](db::transaction& tx) {
         auto found = find_email_sign_in_by_link(tx, base::sha256(submitted.token));
         if (found)
-            how = match_account_by_email(tx, found->email).status;
+            match_status = match_account_by_email(tx, found->email).status;
         return found;
     });
     if (!pending)
         co_return co_await handle_expired_link(app, request, submitted.token);
-    const bool asks = needs_account_prompt(request, how);
-    auto data = asks ? last_method_json(app, request, pending->next) : nlohmann::json::object();
+    const bool needs_prompt = needs_account_prompt(request, match_status);
+    auto data = needs_prompt ? last_method_json(app, request, pending->next) : nlohmann::json::object();
     data["purpose"] = co_await sign_in_prompt_for(app, request, pending->next);
     data["token"] = submitted.token;
     data["email"] = pending->email;
     data["here"] = "/login/email/link?token=" + submitted.token;
-    data["may_begin"] = how != email_match_status::is_reserved;
+    data["may_begin"] = match_status != email_match_status::is_reserved;
     const values args{{"email", pending->email}};
     data["unknown"] = app.pages.text(reader_of(request).language,
-        how == email_match_status::is_new
-            ? say("There is no account for {email} yet.")
-            : say("{email} belongs to an account but has not been verified. Sign in with Stepik, Telegram, "
+        match_status == email_match_status::is_new
+            ? msg("There is no account for {email} yet.")
+            : msg("{email} belongs to an account but has not been verified. Sign in with Stepik, Telegram, "
                   "Google, or the access code from your course author, then verify the address in your "
                   "profile."),
         args);
     co_return render_login_form(
-        app, request, login_purpose, asks ? "existing_account_prompt" : "email_link", data);
+        app, request, login_purpose, needs_prompt ? "existing_account_prompt" : "email_link", data);
 }
 
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the same browser
@@ -329,16 +329,16 @@ async::task<http::response> redeem_email_link(
         co_return uncached_redirect("/login/email/link?token=" + submitted.token);
     std::optional<email_sign_in> pending;
     std::string next;
-    const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
+    const bool is_signed_in = co_await app.db.transact([&](db::transaction& tx) {
         pending = find_email_sign_in_by_link(tx, base::sha256(submitted.token));
         next = email_link_return_path(tx, base::sha256(submitted.token));
         return pending && complete_email_sign_in(tx, app, request, *pending, submitted.creates_new_account);
     });
     if (pending)
-        co_return co_await redirect_after_verification(app, request, *pending, is_in);
+        co_return co_await redirect_after_verification(app, request, *pending, is_signed_in);
     const auto session_token = derive_session_token(app, request, submitted.token);
-    const bool was_in = co_await is_session_active(app, session_token);
-    if (was_in) {
+    const bool was_signed_in = co_await is_session_active(app, session_token);
+    if (was_signed_in) {
         const auto first = co_await landing_path(app, session_token, next);
         co_return signed_in_response(session_token, first, "mail_link");
     }
@@ -357,7 +357,7 @@ async::task<http::response> run_email_step(gateway& app, http::request& request,
         submitted.next = request.query.get("next").value_or("");
         submitted.token = request.query.get("token").value_or("");
     }
-    constexpr auto try_again = say("The account was just updated. Please try again.");
+    constexpr auto try_again = msg("The account was just updated. Please try again.");
     try {
         co_return co_await step(app, request, submitted);
     }

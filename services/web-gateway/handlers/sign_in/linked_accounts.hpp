@@ -6,7 +6,7 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> linked_accounts_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> unlink_identity_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> linked_accounts_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> unlink_identity_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

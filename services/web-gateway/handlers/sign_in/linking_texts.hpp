@@ -9,10 +9,10 @@ namespace coursegate::web_gateway {
 
 inline constexpr const char* identities_path = "/profile/identities";
 inline constexpr auto already_linked_text =
-    texts::say("You have already linked another {method} account. Unlink it first.");
-inline constexpr auto link_failed_text = texts::say("Could not link account");
+    texts::msg("You have already linked another {method} account. Unlink it first.");
+inline constexpr auto link_failed_text = texts::msg("Could not link account");
 
 inline constexpr auto provider_down_text =
-    texts::say("{method} is not responding. Please try again in a minute.");
+    texts::msg("{method} is not responding. Please try again in a minute.");
 
 } // namespace coursegate::web_gateway

@@ -85,12 +85,12 @@ http::response render_login_form(const gateway& app, const http::request& reques
 {
     // Reuse the browser's number if it has one: a second tab must not invalidate the first tab's form.
     const auto browser = identify_browser(request);
-    auto who = reader_of(request);
-    who.csrf = login_csrf_token(app, purpose, browser.id);
+    auto seen_by = reader_of(request);
+    seen_by.csrf = login_csrf_token(app, purpose, browser.id);
     auto shown = data;
     if (data.contains("token") && request.method == "GET")
         shown["here"] = request.target; // a change of language comes back to the one-time link
-    auto out = app.pages.render(page, shown, who, status);
+    auto out = app.pages.render(page, shown, seen_by, status);
     set_browser_cookie(out, browser);
     out.headers.set("Cache-Control", "no-store");
     return out;
@@ -101,9 +101,9 @@ std::string_view login_csrf_error(
 {
     const auto browser = read_browser_cookie(request);
     if (!browser)
-        return say("Your browser did not save our cookie. To sign in, enable cookies and use HTTPS.");
+        return msg("Your browser did not save our cookie. To sign in, enable cookies and use HTTPS.");
     if (!base::equal_in_constant_time(csrf, login_csrf_token(app, purpose, *browser)))
-        return say("This page has expired. Please try again.");
+        return msg("This page has expired. Please try again.");
     return {};
 }
 
@@ -116,8 +116,8 @@ std::string too_many_attempts_message(
     const gateway& app, const http::request& request, std::chrono::seconds wait)
 {
     return app.pages.text(reader_of(request).language,
-        say("Too many attempts. Please try again in {n} minute."),
-        say("Too many attempts. Please try again in {n} minutes."),
+        msg("Too many attempts. Please try again in {n} minute."),
+        msg("Too many attempts. Please try again in {n} minutes."),
         std::chrono::ceil<std::chrono::minutes>(wait).count());
 }
 
@@ -128,14 +128,14 @@ http::response with_retry_after(std::chrono::seconds wait, http::response page)
 }
 
 attempt_keys attempt_keys_of(
-    const gateway& app, const http::request& request, const std::string& email, const std::string& what)
+    const gateway& app, const http::request& request, const std::string& email, const std::string& purpose)
 {
     const auto account = account_key_for_email(email);
     const auto number = trusted_browser_id(app, request, account);
     const bool has_proved = number.size() == 1;
     attempt_keys out;
-    out.is_known = has_proved || (what == "sign_in" && !number.empty()); // skips the throttle queue
-    out.account = app.keys.hmac(what + "_account", has_proved ? account + "\n" + number : account);
+    out.is_known = has_proved || (purpose == "sign_in" && !number.empty()); // skips the throttle queue
+    out.account = app.keys.hmac(purpose + "_account", has_proved ? account + "\n" + number : account);
     return out;
 }
 
@@ -146,13 +146,13 @@ std::string email_limit_key(const std::string& email)
 }
 
 attempt_keys email_request_keys(
-    const gateway& app, const http::request& request, const std::string& email, const std::string& what)
+    const gateway& app, const http::request& request, const std::string& email, const std::string& purpose)
 {
     const auto number = trusted_browser_id(app, request, account_key_for_email(email));
     attempt_keys out;
     out.is_known = number.size() == 1;
     out.account =
-        app.keys.hmac(what + "_account", email_limit_key(email) + (out.is_known ? "\n" + number : ""));
+        app.keys.hmac(purpose + "_account", email_limit_key(email) + (out.is_known ? "\n" + number : ""));
     out.source =
         base::to_hex(app.keys.hmac("mail_source", http::networks_of(request.remote_address).back().name));
     return out;
@@ -191,7 +191,7 @@ void throttled_attempt::record_failure()
 }
 
 async::task<throttled_attempt> begin_throttled_attempt(
-    gateway& app, const http::request& request, const attempt_keys& keys, attempt_kind at)
+    gateway& app, const http::request& request, const attempt_keys& keys, attempt_kind kind)
 {
     constexpr double emails = 4; // emails allowed per allowed failure
     throttled_attempt out;
@@ -201,7 +201,7 @@ async::task<throttled_attempt> begin_throttled_attempt(
     for (const auto& network : http::networks_of(request.remote_address)) {
         const auto free = sign_in_throttle::free_failures * network.times;
         out.network = network.name;
-        out.from.push_back(at == attempt_kind::email
+        out.from.push_back(kind == attempt_kind::email
                                ? sign_in_throttle::network{"letters to " + network.name, emails * free}
                                : sign_in_throttle::network{network.name, free});
     }

@@ -57,10 +57,10 @@ http::response with_retry_after(std::chrono::seconds wait, http::response page);
 // One household or one server has 2^64 IPv6 addresses, so its network counts as one address.
 std::string network_of(const std::string& address);
 
-// The keys for the limits: the target account of an attempt, and whether the browser is known to it. `what` separates
+// The keys for the limits: the target account of an attempt, and whether the browser is known to it. `purpose` separates
 // the kinds of attempts ("sign_in").
 attempt_keys attempt_keys_of(
-    const gateway& app, const http::request& request, const std::string& email, const std::string& what);
+    const gateway& app, const http::request& request, const std::string& email, const std::string& purpose);
 
 // What the hourly limit on requested emails counts. All +tags of a mailbox count together, but apart from the plain
 // address: their links open other accounts, so a flood of them must not lock its owner out. libs/mail limits the other
@@ -69,7 +69,7 @@ std::string email_limit_key(const std::string& email);
 
 // attempt_keys_of() for a request that sends an email to `email`.
 attempt_keys email_request_keys(
-    const gateway& app, const http::request& request, const std::string& email, const std::string& what);
+    const gateway& app, const http::request& request, const std::string& email, const std::string& purpose);
 
 // Marks the browser as known to the account that has verified this email. From now on its attempts at that account
 // have priority, and other people's guesses do not lock it out.
@@ -110,7 +110,7 @@ enum class attempt_kind
 
 // Waits for this attempt's slot. It returns at once, unless many attempts from the same network have failed lately.
 async::task<throttled_attempt> begin_throttled_attempt(gateway& app, const http::request& request,
-    const attempt_keys& keys, attempt_kind at = attempt_kind::secret);
+    const attempt_keys& keys, attempt_kind kind = attempt_kind::secret);
 
 // The email in its stored form; empty if it is not a valid address.
 std::string normalized_email_or_empty(const std::string& email);

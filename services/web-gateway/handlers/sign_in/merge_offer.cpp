@@ -19,28 +19,28 @@ std::int64_t to_microseconds(base::time_point time)
 }
 
 std::optional<other_account> read_other_account(
-    const gateway& app, const http::request& request, const visitor& who)
+    const gateway& app, const http::request& request, const visitor& viewer)
 {
     const auto header = request.headers.get("Cookie");
-    const auto box = base::from_base64(find_cookie(header.value_or(""), merge_cookie).value_or(""));
-    if (!box.has_value())
+    const auto ciphertext = base::from_base64(find_cookie(header.value_or(""), merge_cookie).value_or(""));
+    if (!ciphertext.has_value())
         return std::nullopt;
-    const auto kept = app.keys.decrypt({"cookie", merge_cookie, "other"}, *box);
+    const auto kept = app.keys.decrypt({"cookie", merge_cookie, "other"}, *ciphertext);
     if (!kept.has_value())
         return std::nullopt;
     const auto fields = nlohmann::json::parse(kept->expose());
     const other_account out{*base::parse_uuid(fields.at(0).get<std::string>()), fields.at(1), fields.at(2),
         fields.at(3), fields.at(4)};
-    const bool is_fresh = out.at > to_microseconds(who.auth.now - fresh_sign_in_window);
-    const bool is_own = out.session_id.empty() ? out.at < to_microseconds(who.auth.signed_in_at)
-                                               : out.session_id == base::to_string(who.session_id);
-    return is_fresh && is_own && out.user_id != who.user_id ? std::optional(out) : std::nullopt;
+    const bool is_fresh = out.at > to_microseconds(viewer.auth.now - fresh_sign_in_window);
+    const bool is_own = out.session_id.empty() ? out.at < to_microseconds(viewer.auth.signed_in_at)
+                                               : out.session_id == base::to_string(viewer.session_id);
+    return is_fresh && is_own && out.user_id != viewer.user_id ? std::optional(out) : std::nullopt;
 }
 
-bool is_owners_session(db::transaction& tx, const visitor& who)
+bool is_owners_session(db::transaction& tx, const visitor& viewer)
 {
-    return who.auth.signed_in_by != "code" && who.auth.signed_in_by != "staff_link" &&
-           !find_session_issuer(tx, who.session_id);
+    return viewer.auth.signed_in_by != "code" && viewer.auth.signed_in_by != "staff_link" &&
+           !find_session_issuer(tx, viewer.session_id);
 }
 
 void remember_other_account(const gateway& app, const other_account& other, http::response& out)
@@ -48,26 +48,27 @@ void remember_other_account(const gateway& app, const other_account& other, http
     const base::secret fields(nlohmann::json::array(
         {base::to_string(other.user_id), other.at, other.is_by_telegram, other.is_offered, other.session_id})
             .dump());
-    const auto box = base::to_base64(app.keys.encrypt({"cookie", merge_cookie, "other"}, fields));
-    out.headers.add("Set-Cookie", format_set_cookie(merge_cookie, box, fresh_sign_in_window));
+    const auto ciphertext = base::to_base64(app.keys.encrypt({"cookie", merge_cookie, "other"}, fields));
+    out.headers.add("Set-Cookie", format_set_cookie(merge_cookie, ciphertext, fresh_sign_in_window));
 }
 
-bool can_offer_merge(db::transaction& tx, const visitor& who)
+bool can_offer_merge(db::transaction& tx, const visitor& viewer)
 {
-    return is_owners_session(tx, who) && !may_be_forwarded(tx, who.session_id);
+    return is_owners_session(tx, viewer) && !may_be_forwarded(tx, viewer.session_id);
 }
 
 // The session stays, so a person who declines is where they were. A crash loses only the proof.
 async::task<std::optional<http::response>> offer_merge(gateway& app, const http::request& request,
-    const visitor& who, const identity& proved, const std::string& next)
+    const visitor& viewer, const identity& proved, const std::string& next)
 {
     const auto owner = co_await app.db.transact([&](db::transaction& tx) -> std::optional<base::uuid> {
         const auto out = find_identity_owner(tx, proved);
-        if (!out || needs_fresh_sign_in(who) || !can_offer_merge(tx, who) ||
-            !can_merge_while_linking(tx, who.user_id, *out))
+        if (!out || needs_fresh_sign_in(viewer) || !can_offer_merge(tx, viewer) ||
+            !can_merge_while_linking(tx, viewer.user_id, *out))
             return std::nullopt;
-        link_identity(tx, who.as_actor(request), *out, proved); // as at a sign-in, authors lose their access
-        request_enrollment_syncs(tx, who.as_actor(request), proved, *out);
+        link_identity(
+            tx, viewer.as_actor(request), *out, proved); // as at a sign-in, authors lose their access
+        request_enrollment_syncs(tx, viewer.as_actor(request), proved, *out);
         return out;
     });
     if (!owner)
@@ -76,10 +77,10 @@ async::task<std::optional<http::response>> offer_merge(gateway& app, const http:
     out.headers.set("Cache-Control", "no-store");
     remember_other_account(app,
         {.user_id = *owner,
-            .at = to_microseconds(who.auth.now),
+            .at = to_microseconds(viewer.auth.now),
             .is_by_telegram = proved.provider == identity_provider::telegram,
             .is_offered = true,
-            .session_id = base::to_string(who.session_id)},
+            .session_id = base::to_string(viewer.session_id)},
         out);
     co_return out;
 }

@@ -23,17 +23,17 @@ std::int64_t to_microseconds(base::time_point time);
 void remember_other_account(const gateway& app, const other_account& other, http::response& out);
 // Nullopt unless the proof is fresh.
 std::optional<other_account> read_other_account(
-    const gateway& app, const http::request& request, const visitor& who);
+    const gateway& app, const http::request& request, const visitor& viewer);
 
 // False if the session began with a code or a link from staff.
-bool is_owners_session(db::transaction& tx, const visitor& who);
+bool is_owners_session(db::transaction& tx, const visitor& viewer);
 
 // For a signed-in person who has just proved an identity of another account: counts that as a sign-in to it, and leads
 // to the question, and from there to `next`. Nullopt if these accounts cannot be merged this way.
 async::task<std::optional<http::response>> offer_merge(gateway& app, const http::request& request,
-    const visitor& who, const identity& proved, const std::string& next);
+    const visitor& viewer, const identity& proved, const std::string& next);
 
 // False if the session began with a code or a link from staff, or with a link that anybody could have sent.
-bool can_offer_merge(db::transaction& tx, const visitor& who);
+bool can_offer_merge(db::transaction& tx, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

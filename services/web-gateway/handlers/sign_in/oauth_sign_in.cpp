@@ -44,23 +44,23 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr auto attempt_expired_text =
-    say("Sign-in timed out or was started in another window. Please try again.");
+    msg("Sign-in timed out or was started in another window. Please try again.");
 constexpr auto consent_denied_text =
-    say("Sign-in with {method} was cancelled. Try again or use another sign-in method.");
+    msg("Sign-in with {method} was cancelled. Try again or use another sign-in method.");
 constexpr auto misconfigured_text =
-    say("Sign-in with {method} is not set up correctly on this site. Use another sign-in method, or "
+    msg("Sign-in with {method} is not set up correctly on this site. Use another sign-in method, or "
         "contact the site admin.");
 constexpr auto email_exists_text =
-    say("An account with the same email address as this {method} account already exists. Sign in with "
+    msg("An account with the same email address as this {method} account already exists. Sign in with "
         "your usual method, then link {method} in your profile.");
 constexpr auto no_account_text =
-    say("This {method} account is not linked to any user. Sign in another way, then link {method} in "
+    msg("This {method} account is not linked to any user. Sign in another way, then link {method} in "
         "your profile.");
 constexpr auto linked_to_other_text =
-    say("This {method} account is linked to another user. If both accounts are yours, you can merge "
+    msg("This {method} account is linked to another user. If both accounts are yours, you can merge "
         "them.");
 constexpr auto session_ended_text =
-    say("You signed out or switched accounts while linking. Sign in and try again.");
+    msg("You signed out or switched accounts while linking. Sign in and try again.");
 
 constexpr const char* widget_path = "/login/telegram/widget";
 
@@ -118,7 +118,7 @@ async::task<http::response> handle_expired_attempt(
     gateway& app, http::request& request, identity_provider provider)
 {
     const auto next = saved_return_path(request);
-    const auto here = co_await find_visitor(app, request);
+    const auto here = co_await find_viewer(app, request);
     if (here)
         co_return http::response::redirect(safe_redirect_path(next));
     log_failed_sign_in(app, request, name_of(provider), "refused");
@@ -189,11 +189,11 @@ enum class sign_in_result
 // A verified email claims the account that waits for its owner, or gets a new one. It never opens an account that
 // somebody uses: the address may have a new owner by now. Nullopt: such an account has the address.
 std::optional<base::uuid> claim_or_create_account(db::transaction& tx, const gateway& app,
-    const http::request& request, const identity& who, bool creates_new_account)
+    const http::request& request, const identity& identity, bool creates_new_account)
 {
-    const auto& email = who.verified_emails.front();
+    const auto& email = identity.verified_emails.front();
     actor by = visitor().as_actor(request);
-    by.who = "sign-in/" + std::string(name_of(who.provider));
+    by.principal = "sign-in/" + std::string(name_of(identity.provider));
     base::uuid id;
     if (const auto known = find_user_by_email(tx, email); known && is_unclaimed_account(tx, known->id))
         id = known->id;
@@ -202,55 +202,55 @@ std::optional<base::uuid> claim_or_create_account(db::transaction& tx, const gat
     else {
         new_user params;
         params.email = email;
-        params.first_name = who.first_name;
-        params.last_name = who.last_name;
+        params.first_name = identity.first_name;
+        params.last_name = identity.last_name;
         params.locale = reader_of(request).language;
         params.is_code_given = false;
         params.is_email_proved = true;
         id = create_user(tx, app.keys, by, params).user.id;
     }
-    return link_identity(tx, by, id, who) == link_result::linked ? std::optional(id) : std::nullopt;
+    return link_identity(tx, by, id, identity) == link_result::linked ? std::optional(id) : std::nullopt;
 }
 
 sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& app, const http::request& request,
-    const identity& who, const sign_in_attempt& attempt, new_session session)
+    const identity& identity, const sign_in_attempt& attempt, new_session session)
 {
     visitor signing;
-    auto owner = find_identity_owner(tx, who);
-    if (owner && !who.verified_emails.empty()) { // known already, but the address is verified again
+    auto owner = find_identity_owner(tx, identity);
+    if (owner && !identity.verified_emails.empty()) { // known already, but the address is verified again
         signing.user_id = *owner;
-        link_identity(tx, signing.as_actor(request), *owner, who);
+        link_identity(tx, signing.as_actor(request), *owner, identity);
     }
     const bool may_sign_up =
-        who.verified_emails.empty()
-            ? who.provider == identity_provider::telegram && allows_self_sign_up(attempt.next)
-            : !find_user_by_email(tx, who.verified_emails.front());
+        identity.verified_emails.empty()
+            ? identity.provider == identity_provider::telegram && allows_self_sign_up(attempt.next)
+            : !find_user_by_email(tx, identity.verified_emails.front());
     if (!owner && may_sign_up && !attempt.replaces && is_returning_browser(request))
         return sign_in_result::returning_browser;
     // A provisional account is treated as no account, so ask wherever an unknown Telegram account would not get in at
     // once.
-    if (owner && who.provider == identity_provider::telegram && !attempt.replaces &&
+    if (owner && identity.provider == identity_provider::telegram && !attempt.replaces &&
         !last_method_was_telegram(request) && (!may_sign_up || is_returning_browser(request)) &&
         is_provisional_account(tx, *owner))
         return sign_in_result::returning_browser;
-    if (!owner && !who.verified_emails.empty()) {
-        owner = claim_or_create_account(tx, app, request, who, attempt.replaces);
+    if (!owner && !identity.verified_emails.empty()) {
+        owner = claim_or_create_account(tx, app, request, identity, attempt.replaces);
         if (!owner)
-            return is_email_available(tx, who.verified_emails.front()) ? sign_in_result::email_unverified
-                                                                       : sign_in_result::email_known;
+            return is_email_available(tx, identity.verified_emails.front()) ? sign_in_result::email_unverified
+                                                                            : sign_in_result::email_known;
     }
     // Telegram gives no email, and most people with an unknown Telegram account already have an account here that is
     // not linked yet. So create an account only for a public page.
     if (!owner && may_sign_up) {
         actor by = signing.as_actor(request);
-        by.who = "sign-in/telegram";
+        by.principal = "sign-in/telegram";
         new_user params;
-        params.first_name = who.first_name;
-        params.last_name = who.last_name;
+        params.first_name = identity.first_name;
+        params.last_name = identity.last_name;
         params.locale = reader_of(request).language;
         owner = sign_up_user(tx, app.keys, by, params,
-            {{}, "telegram-" + who.subject, boomstream::placeholder_email_domain(app.urls.site)});
-        link_identity(tx, by, *owner, who);
+            {{}, "telegram-" + identity.subject, boomstream::placeholder_email_domain(app.urls.site)});
+        link_identity(tx, by, *owner, identity);
     }
     if (!owner)
         return sign_in_result::no_account;
@@ -263,80 +263,83 @@ sign_in_result sign_in_with_identity(db::transaction& tx, const gateway& app, co
 http::response email_exists_page(const gateway& app, const http::request& request, identity_provider provider,
     const std::string& next, bool may_begin)
 {
-    const auto who = reader_of(request);
+    const auto seen_by = reader_of(request);
     nlohmann::json data;
     data["sentence"] =
-        app.pages.text(who.language, email_exists_text, {{"method", std::string(title_of(provider))}});
+        app.pages.text(seen_by.language, email_exists_text, {{"method", std::string(title_of(provider))}});
     data["sign_in"] = data["here"] = with_next_param("/login", next);
-    data["anew"] =
-        may_begin ? with_next_param(provider_sign_in_path(provider, "") + "?anew=1", next) : std::string();
-    auto out = app.pages.render("sign_in_error", data, who, 403);
+    data["new_account_path"] =
+        may_begin ? with_next_param(provider_sign_in_path(provider, "") + "?new_account=1", next)
+                  : std::string();
+    auto out = app.pages.render("sign_in_error", data, seen_by, 403);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
 
 // A crash before COMMIT stores nothing, and the attempt is used up: the person starts again.
 async::task<http::response> complete_provider_sign_in(
-    gateway& app, http::request& request, const identity& who, const sign_in_attempt& attempt)
+    gateway& app, http::request& request, const identity& identity, const sign_in_attempt& attempt)
 {
     const auto token = generate_token(); // never reuse a token that the browser brought
-    const auto session = prepare_session(request, token, name_of(who.provider));
-    const auto done = co_await app.db.transact(
-        [&](db::transaction& tx) { return sign_in_with_identity(tx, app, request, who, attempt, session); });
-    if (done == sign_in_result::signed_in) {
+    const auto session = prepare_session(request, token, name_of(identity.provider));
+    const auto result = co_await app.db.transact([&](db::transaction& tx) {
+        return sign_in_with_identity(tx, app, request, identity, attempt, session);
+    });
+    if (result == sign_in_result::signed_in) {
         count_sign_in("signed_in");
         const auto first = co_await landing_path(app, token, attempt.next);
-        co_return signed_in_response(token, first, name_of(who.provider));
+        co_return signed_in_response(token, first, name_of(identity.provider));
     }
-    if (done == sign_in_result::returning_browser)
-        co_return existing_account_prompt(app, request, who.provider, attempt.next);
-    log_failed_sign_in(app, request, name_of(who.provider), "unknown",
-        who.verified_emails.empty() ? std::string(name_of(who.provider)) + "/" + who.subject
-                                    : who.verified_emails.front());
-    if (who.provider == identity_provider::telegram)
+    if (result == sign_in_result::returning_browser)
+        co_return existing_account_prompt(app, request, identity.provider, attempt.next);
+    log_failed_sign_in(app, request, name_of(identity.provider), "unknown",
+        identity.verified_emails.empty() ? std::string(name_of(identity.provider)) + "/" + identity.subject
+                                         : identity.verified_emails.front());
+    if (identity.provider == identity_provider::telegram)
         co_return unlinked_telegram_page(app, request, attempt.next);
-    if (done != sign_in_result::no_account)
+    if (result != sign_in_result::no_account)
         co_return email_exists_page(
-            app, request, who.provider, attempt.next, done == sign_in_result::email_unverified);
+            app, request, identity.provider, attempt.next, result == sign_in_result::email_unverified);
     co_return failed_attempt_response(app, request, attempt, 403, no_account_text);
 }
 
-// Whether the account's address still signs in although `who` does not have it. It may have come from the external
-// account that `who` replaces, and that may be somebody else's.
-bool has_unrelated_email(db::transaction& tx, const visitor& here, const identity& who)
+// Whether the account's address still signs in although `identity` does not have it. It may have come from the external
+// account that `identity` replaces, and that may be somebody else's.
+bool has_unrelated_email(db::transaction& tx, const visitor& viewer, const identity& identity)
 {
     const auto is_own = [&](const auto& email) {
-        return base::to_lower(email) == base::to_lower(here.email);
+        return base::to_lower(email) == base::to_lower(viewer.email);
     };
-    return std::ranges::none_of(who.verified_emails, is_own) &&
-           find_email_recipient(tx, here.email, here.user_id).can_sign_in;
+    return std::ranges::none_of(identity.verified_emails, is_own) &&
+           find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in;
 }
 
 // Both sides are verified: the external account by the round trip, and our account by the session that started the
 // trip and still belongs to this browser.
 async::task<http::response> complete_identity_link(
-    gateway& app, http::request& request, const identity& who, const sign_in_attempt& attempt)
+    gateway& app, http::request& request, const identity& identity, const sign_in_attempt& attempt)
 {
-    const auto here = co_await find_visitor(app, request);
-    if (!here || here->session_id != *attempt.session_id)
+    const auto viewer = co_await find_viewer(app, request);
+    if (!viewer || viewer->session_id != *attempt.session_id)
         co_return render_message_page(
             app, reader_of(request), 403, link_failed_text, session_ended_text, "/login");
-    const auto by = here->as_actor(request);
+    const auto by = viewer->as_actor(request);
     ownership_proof shown;
-    shown.session_id = here->session_id;
+    shown.session_id = viewer->session_id;
     bool suggests_merge = false;
     bool warns_of_email = false;
-    const auto done = co_await app.db.transact([&](db::transaction& tx) {
-        const auto outcome = link_identity(tx, by, here->user_id, who, shown, attempt.replaces);
+    const auto result = co_await app.db.transact([&](db::transaction& tx) {
+        const auto outcome = link_identity(tx, by, viewer->user_id, identity, shown, attempt.replaces);
         if (outcome == link_result::linked || outcome == link_result::already_linked)
-            request_enrollment_syncs(tx, by, who, here->user_id);
-        suggests_merge = outcome == link_result::linked && can_offer_merge(tx, *here) &&
-                         has_other_account(tx, here->user_id, who.verified_emails);
+            request_enrollment_syncs(tx, by, identity, viewer->user_id);
+        suggests_merge = outcome == link_result::linked && can_offer_merge(tx, *viewer) &&
+                         has_other_account(tx, viewer->user_id, identity.verified_emails);
         warns_of_email = outcome == link_result::linked && attempt.replaces &&
-                         app.passwords.can_send_email_to(here->email) && has_unrelated_email(tx, *here, who);
+                         app.passwords.can_send_email_to(viewer->email) &&
+                         has_unrelated_email(tx, *viewer, identity);
         return outcome;
     });
-    if (done == link_result::linked || done == link_result::already_linked) {
+    if (result == link_result::linked || result == link_result::already_linked) {
         auto next = attempt.next.empty() ? identities_path : attempt.next;
         if (warns_of_email)
             next = with_next_param(std::string(identities_path) + "?replaced=1", attempt.next);
@@ -345,13 +348,13 @@ async::task<http::response> complete_identity_link(
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     }
-    const bool is_anothers = done == link_result::linked_to_other_user;
-    if (is_anothers)
-        if (auto question = co_await offer_merge(app, request, *here, who, attempt.next))
+    const bool is_linked_elsewhere = result == link_result::linked_to_other_user;
+    if (is_linked_elsewhere)
+        if (auto question = co_await offer_merge(app, request, *viewer, identity, attempt.next))
             co_return std::move(*question);
-    co_return render_message_page(app, reader_of(*here), 409, link_failed_text,
-        is_anothers ? linked_to_other_text : already_linked_text,
-        std::string(is_anothers ? self_merge_path : identities_path), title_of(who.provider));
+    co_return render_message_page(app, reader_of(*viewer), 409, link_failed_text,
+        is_linked_elsewhere ? linked_to_other_text : already_linked_text,
+        std::string(is_linked_elsewhere ? self_merge_path : identities_path), title_of(identity.provider));
 }
 
 async::task<http::response> handle_provider_callback(
@@ -370,34 +373,34 @@ async::task<http::response> handle_provider_callback(
         co_return failed_attempt_response(app, request, *attempt, 403, attempt_expired_text);
     if (request.query.get("error"))
         co_return failed_attempt_response(app, request, *attempt, 403, consent_denied_text);
-    const auto not_verified = [&](const base::error& why) {
-        log_failed_sign_in(app, request, name_of(provider), "not_verified", {}, why.detail);
+    const auto not_verified = [&](const base::error& error) {
+        log_failed_sign_in(app, request, name_of(provider), "not_verified", {}, error.detail);
         // The provider rejects our client ID or secret.
-        if (why.code == std::errc::permission_denied || why.code == stepik::stepik_errc::wrong_secret)
+        if (error.code == std::errc::permission_denied || error.code == stepik::stepik_errc::wrong_secret)
             return failed_attempt_response(app, request, *attempt, 502, misconfigured_text);
         // The browser's proof is old or invalid.
-        if (why.code == oidc_errc::refused || why.code == stepik::stepik_errc::refused)
+        if (error.code == oidc_errc::refused || error.code == stepik::stepik_errc::refused)
             return failed_attempt_response(app, request, *attempt, 403, attempt_expired_text);
         return failed_attempt_response(app, request, *attempt, 502, provider_down_text);
     };
-    std::optional<visitor> again;
+    std::optional<visitor> reauthenticating;
     if (is_reauthentication(*attempt))
-        again = co_await find_visitor(app, request);
-    if (provider == identity_provider::stepik && !attempt->session_id && !again) {
+        reauthenticating = co_await find_viewer(app, request);
+    if (provider == identity_provider::stepik && !attempt->session_id && !reauthenticating) {
         auto session = co_await verify_stepik_callback(app, request, *cookie);
         if (!session.has_value())
             co_return not_verified(session.error());
         co_return co_await handle_stepik_sign_in(
             app, request, std::move(*session), attempt->next, attempt->replaces);
     }
-    const auto who = co_await verify_provider_callback(app, request, provider, *cookie);
-    if (!who.has_value())
-        co_return not_verified(who.error());
-    if (again)
-        co_return co_await complete_provider_reauth(app, request, *again, *who);
+    const auto verified = co_await verify_provider_callback(app, request, provider, *cookie);
+    if (!verified.has_value())
+        co_return not_verified(verified.error());
+    if (reauthenticating)
+        co_return co_await complete_provider_reauth(app, request, *reauthenticating, *verified);
     if (attempt->session_id)
-        co_return co_await complete_identity_link(app, request, *who, *attempt);
-    co_return co_await complete_provider_sign_in(app, request, *who, *attempt);
+        co_return co_await complete_identity_link(app, request, *verified, *attempt);
+    co_return co_await complete_provider_sign_in(app, request, *verified, *attempt);
 }
 
 bool is_provider_enabled(const gateway& app, identity_provider provider)
@@ -475,19 +478,19 @@ nlohmann::json provider_buttons_json(const gateway& app, const std::string& lang
     nlohmann::json out;
     auto& first = out["first"] = nlohmann::json::array();
     auto& others = out["others"] = nlohmann::json::array();
-    const auto on = enabled_providers(app);
+    const auto enabled = enabled_providers(app);
     for (const auto provider :
         {identity_provider::stepik, identity_provider::telegram, identity_provider::google})
     {
-        if (!on.contains(provider))
+        if (!enabled.contains(provider))
             continue;
         const values args{{"method", std::string(title_of(provider))}};
-        nlohmann::json one;
-        one["address"] = provider_sign_in_path(provider, next);
-        one["label"] = app.pages.text(language, say("Sign in with {method}"), args);
-        one["main"] = first.empty();
-        one["is_stepik"] = provider == identity_provider::stepik;
-        (provider == identity_provider::google ? others : first).push_back(std::move(one));
+        nlohmann::json item;
+        item["address"] = provider_sign_in_path(provider, next);
+        item["label"] = app.pages.text(language, msg("Sign in with {method}"), args);
+        item["main"] = first.empty();
+        item["is_stepik"] = provider == identity_provider::stepik;
+        (provider == identity_provider::google ? others : first).push_back(std::move(item));
     }
     return out;
 }
@@ -500,7 +503,7 @@ async::task<http::response> start_provider_sign_in(gateway& app, http::request& 
     sign_in_attempt attempt;
     if (const auto next = request.query.get("next"))
         attempt.next = safe_redirect_path(*next);
-    attempt.replaces = request.query.get("anew").has_value();
+    attempt.replaces = request.query.get("new_account").has_value();
     try {
         co_return co_await redirect_to_provider(app, request, *provider, attempt);
     }
@@ -572,15 +575,15 @@ async::task<http::response> telegram_widget_page(gateway& app, http::request& re
     co_return out;
 }
 
-async::task<http::response> link_identity_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> link_identity_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto provider = parse_provider(request.path_parameters.at("method"));
     if (!provider || !is_provider_enabled(app, *provider))
         co_return provider_not_found_page(app, request);
-    require_fresh_sign_in(who);
+    require_fresh_sign_in(viewer);
     auto submitted = submitted_form(request);
     sign_in_attempt attempt;
-    attempt.session_id = who.session_id;
+    attempt.session_id = viewer.session_id;
     attempt.replaces = submitted.text_or("replace", "") == "on";
     if (const auto next = submitted.text_if_sent("next"))
         attempt.next = safe_redirect_path(*next);

@@ -77,6 +77,6 @@ async::task<http::response> provider_callback_page(gateway& app, http::request& 
 async::task<http::response> telegram_widget_page(gateway& app, http::request& request);
 
 // For signed-in users: redirects the browser to the provider, to link an account there. {method} is in the path.
-async::task<http::response> link_identity_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> link_identity_form(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

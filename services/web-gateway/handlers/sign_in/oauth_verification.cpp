@@ -171,8 +171,9 @@ async::task<base::result<stepik_visitor>> verify_stepik_callback(
     if (!session.has_value())
         co_return session;
     // The tokens are stored before the account is linked, so a crash can't leave a new link without them.
-    co_await app.db.transact(
-        [&](db::transaction& tx) { save_stepik_connection(tx, app.keys, session->who.id, session->tokens); });
+    co_await app.db.transact([&](db::transaction& tx) {
+        save_stepik_connection(tx, app.keys, session->account.id, session->tokens);
+    });
     co_return session;
 }
 

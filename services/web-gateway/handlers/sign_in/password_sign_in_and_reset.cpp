@@ -40,10 +40,10 @@ constexpr std::size_t min_password_length = 10; // characters
 // too little for `next`, so that goes in the form's URL. Longer passwords that are set already sign in.
 constexpr std::size_t max_password_length = 128; // characters
 
-constexpr auto wrong_password_text = say("Incorrect email or password.");
-constexpr auto reset_link_heading = say("Invalid or expired link");
+constexpr auto wrong_password_text = msg("Incorrect email or password.");
+constexpr auto reset_link_heading = msg("Invalid or expired link");
 constexpr auto reset_link_expired_text =
-    say("The link has already been used or is more than an hour old. Request a new email.");
+    msg("The link has already been used or is more than an hour old. Request a new email.");
 
 http::response not_found_page(const gateway& app, const http::request& request)
 {
@@ -73,7 +73,7 @@ struct password_input
 };
 
 password_input parse_password_form(const http::request& request,
-    const std::vector<std::pair<const char*, std::string password_input::*>>& wanted)
+    const std::vector<std::pair<const char*, std::string password_input::*>>& expected_fields)
 {
     password_input out;
     try {
@@ -81,7 +81,7 @@ password_input parse_password_form(const http::request& request,
             return out;
         auto submitted = form::parse(request.body);
         out.csrf = submitted.text("csrf");
-        for (const auto& [name, member] : wanted)
+        for (const auto& [name, member] : expected_fields)
             out.*member = submitted.text_or(name, "");
         out.kept_methods = parse_kept_methods(submitted);
         out.kept_methods.insert("password"); // the password that is being set
@@ -155,19 +155,21 @@ struct password_attempt
 // Guesses that were hashed concurrently are counted one after the other. Once the limit is reached, even a right guess
 // is rejected.
 password_attempt finish_password_attempt(db::transaction& tx, const http::request& request,
-    const std::string& email, const password_candidates& who, new_session session)
+    const std::string& email, const password_candidates& candidates, new_session session)
 {
     password_attempt out;
-    const auto s = load_sign_in_state(tx, who.keys, "");
+    const auto s = load_sign_in_state(tx, candidates.keys, "");
     out.wait = lockout_remaining(s.failures, s.now);
     if (out.wait)
         return out;
-    if (!who.matching || !lock_password_if_current(tx, who.matching->user_id, who.matching->hash)) {
-        record_sign_in_failure(tx, who.keys);
+    if (!candidates.matching ||
+        !lock_password_if_current(tx, candidates.matching->user_id, candidates.matching->hash))
+    {
+        record_sign_in_failure(tx, candidates.keys);
         return out;
     }
     visitor signing;
-    signing.user_id = session.user_id = who.matching->user_id;
+    signing.user_id = session.user_id = candidates.matching->user_id;
     start_session(tx, signing.as_actor(request), session);
     out.is_valid = true;
     out.is_email_verified = find_email_recipient(tx, email, session.user_id).is_verified;
@@ -197,64 +199,67 @@ async::task<http::response> sign_in_with_password(
 {
     const auto keys = attempt_keys_of(app, request, input.email, "sign_in");
     const auto email = normalized_email_or_empty(input.email);
-    auto mine = co_await begin_throttled_attempt(app, request, keys);
-    password_candidates who;
-    who.wait = mine.wait;
-    if (!who.wait) {
+    auto attempt = co_await begin_throttled_attempt(app, request, keys);
+    password_candidates candidates;
+    candidates.wait = attempt.wait;
+    if (!candidates.wait) {
         const auto trusted_keys = trusted_browser_attempt_keys(app, request, input.email);
-        who = co_await app.db.transact(
+        candidates = co_await app.db.transact(
             [&](db::transaction& tx) { return load_password_candidates(tx, keys, email, trusted_keys); });
     }
-    if (who.wait) {
+    if (candidates.wait) {
         log_failed_sign_in(app, request, "password", "must_wait", input.email);
-        co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *who.wait);
+        co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *candidates.wait);
     }
     // An empty hash costs the same work and matches nothing. Without a mail server an author can set a password beside
     // somebody else's address, and must not learn from the time whether the address has another.
     const std::size_t hashes = app.passwords.can_send_email() ? 1 : max_passwords_per_email;
-    who.passwords.resize(std::max(who.passwords.size(), hashes));
+    candidates.passwords.resize(std::max(candidates.passwords.size(), hashes));
     const base::secret password(input.password);
-    for (const auto& kept : who.passwords) {
+    for (const auto& kept : candidates.passwords) {
         const bool fits = co_await app.user_limits.yield_share_during(
-            request, verify_password(app.passwords, password, kept.hash, mine.network, mine.is_known));
+            request, verify_password(app.passwords, password, kept.hash, attempt.network, attempt.is_known));
         if (fits) {
-            who.matching = kept;
+            candidates.matching = kept;
             break;
         }
     }
     const auto token = generate_token();
     const auto session = prepare_session(request, token, "password");
-    const auto done = co_await app.db.transact(
-        [&](db::transaction& tx) { return finish_password_attempt(tx, request, email, who, session); });
-    if (done.wait) {
+    const auto result = co_await app.db.transact([&](db::transaction& tx) {
+        return finish_password_attempt(tx, request, email, candidates, session);
+    });
+    if (result.wait) {
         log_failed_sign_in(app, request, "password", "must_wait", input.email);
-        co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *done.wait);
+        co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *result.wait);
     }
-    if (!done.is_valid) {
-        mine.record_failure();
+    if (!result.is_valid) {
+        attempt.record_failure();
         log_failed_sign_in(app, request, "password", "wrong", input.email);
         co_return render_password_form(app, request, sign_in_purpose, "password", input,
             translate_for_request(app, request, wrong_password_text), 422);
     }
     count_sign_in("signed_in");
-    co_await rehash_password_if_needed(app, who.matching->user_id, who.matching->hash, password);
+    co_await rehash_password_if_needed(
+        app, candidates.matching->user_id, candidates.matching->hash, password);
     const auto first = co_await landing_path(app, token, input.next);
     auto response = signed_in_response(token, first, "password");
-    if (done.is_email_verified)
+    if (result.is_email_verified)
         trust_browser(app, input.email, response);
     else
-        trust_browser_for_account(app, input.email, who.matching->user_id, "password", response);
+        trust_browser_for_account(app, input.email, candidates.matching->user_id, "password", response);
     co_return response;
 }
 
 // ---- Emails ----
 
 // One transaction stores the link, its email, and the count for the limit.
-void queue_reset_link(db::transaction& tx, const gateway& app, const email_recipient& to,
+void queue_reset_link(db::transaction& tx, const gateway& app, const email_recipient& recipient,
     const std::string& token, const std::string& next, const std::string& source)
 {
-    save_password_link(tx, to.sign_in_user_id(), base::sha256(token));
-    queue_credential_email(tx, app.keys, to, "password_link", token_with_next_param(token, next), source);
+    save_password_link(tx, recipient.sign_in_user_id(), base::sha256(token));
+    queue_credential_email(
+        tx, app.keys, recipient, "password_link", token_with_next_param(token, next), source);
 }
 
 // ---- Setting ----
@@ -266,9 +271,9 @@ std::optional<base::uuid> redeem_reset_link(db::transaction& tx, const http::req
     const auto user_id = consume_password_link(tx, base::sha256(input.token));
     if (!user_id)
         return std::nullopt;
-    visitor who;
-    who.user_id = *user_id;
-    const auto by = who.as_actor(request);
+    visitor viewer;
+    viewer.user_id = *user_id;
+    const auto by = viewer.as_actor(request);
     apply_email_proof(tx, by, *user_id);
     set_password(tx, by, *user_id, hash);
     remove_methods_except(tx, by, *user_id, input.kept_methods);
@@ -280,7 +285,7 @@ std::optional<base::uuid> redeem_reset_link(db::transaction& tx, const http::req
 // A person who is already signed in is led to the profile, which shows that a password is set.
 async::task<http::response> expired_reset_link_page(gateway& app, http::request& request, std::string next)
 {
-    const auto here = co_await find_visitor(app, request);
+    const auto here = co_await find_viewer(app, request);
     if (here)
         co_return http::response::redirect(next.empty() ? "/profile/password" : safe_redirect_path(next));
     log_failed_sign_in(app, request, "password_link", "refused");
@@ -292,8 +297,8 @@ async::task<http::response> expired_reset_link_page(gateway& app, http::request&
 async::task<http::response> handle_repeated_reset(
     gateway& app, http::request& request, const std::string& session_token, const std::string& next)
 {
-    const bool is_in = co_await is_session_active(app, session_token);
-    if (is_in) {
+    const bool is_signed_in = co_await is_session_active(app, session_token);
+    if (is_signed_in) {
         const auto first = co_await landing_path(app, session_token, next);
         co_return signed_in_response(session_token, first, "password");
     }
@@ -304,7 +309,7 @@ async::task<http::response> handle_repeated_reset(
 async::task<password_input> with_sign_in_methods(
     gateway& app, http::request& request, password_input input, base::uuid owner)
 {
-    const auto here = co_await find_visitor(app, request);
+    const auto here = co_await find_viewer(app, request);
     std::vector<sign_in_method> methods;
     co_await app.db.transact([&](db::transaction& tx) { methods = list_sign_in_methods(tx, owner); });
     std::erase_if(
@@ -319,17 +324,19 @@ async::task<http::response> set_password_by_link(
     gateway& app, http::request& request, const password_input& input)
 {
     const auto token_hash = base::sha256(input.token);
-    std::vector<std::string> about;
+    std::vector<std::string> personal_words;
     const auto owner = co_await app.db.transact([&](db::transaction& tx) {
         const auto found = find_password_link_owner(tx, token_hash);
-        if (const auto who = found ? find_authenticated_user(tx, *found) : std::nullopt)
-            about = {who->email, who->first_name, who->last_name};
+        if (const auto account = found ? find_authenticated_user(tx, *found) : std::nullopt)
+            personal_words = {account->email, account->first_name, account->last_name};
         return found;
     });
     const auto session_token = derive_session_token(app, request, input.token);
     if (!owner) // before anything is hashed
         co_return co_await handle_repeated_reset(app, request, session_token, input.next);
-    if (const auto error = validate_new_password(input.password, input.confirmation, about); !error.empty()) {
+    if (const auto error = validate_new_password(input.password, input.confirmation, personal_words);
+        !error.empty())
+    {
         const auto again = co_await with_sign_in_methods(app, request, input, *owner);
         co_return render_password_form(app, request, set_purpose, "set_password", again,
             translate_for_request(app, request, error), 422);
@@ -370,13 +377,13 @@ async::task<http::response> handle_reset_request(
     const auto keys = email_request_keys(app, request, input.email, "password_email");
     const auto email = normalized_email_or_empty(input.email);
     const auto token = generate_token();
-    auto mine = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
-    auto wait = mine.wait;
+    auto attempt = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
+    auto wait = attempt.wait;
     if (!wait) {
         wait = co_await app.db.transact([&](db::transaction& tx) {
             return request_password_reset(tx, app, keys, email, token, std::nullopt, input.next);
         });
-        mine.record_failure();
+        attempt.record_failure();
     }
     if (wait)
         co_return rate_limited_page(app, request, reset_purpose, "password_reset", input, *wait);
@@ -404,28 +411,28 @@ async::task<http::response> render_set_password_page(
 
 std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, const gateway& app,
     const attempt_keys& keys, const std::string& email, const std::string& token,
-    const std::optional<base::uuid>& only, const std::string& next)
+    const std::optional<base::uuid>& only_user_id, const std::string& next)
 {
     const auto s = load_sign_in_state(tx, keys, "");
     if (const auto wait = lockout_remaining(s.failures, s.now))
         return wait;
     record_sign_in_failure(tx, keys); // each email counts as a failed attempt, so nobody can flood a mailbox
-    queue_reset_link(tx, app, find_email_recipient(tx, email, only), token, next,
+    queue_reset_link(tx, app, find_email_recipient(tx, email, only_user_id), token, next,
         keys.source); // same statements for an unknown email
     return std::nullopt;
 }
 
 std::string_view validate_new_password(
-    const std::string& password, const std::string& again, std::vector<std::string> about)
+    const std::string& password, const std::string& confirmation, std::vector<std::string> personal_words)
 {
-    if (password != again)
-        return say("Passwords do not match.");
+    if (password != confirmation)
+        return msg("Passwords do not match.");
     if (!is_utf8(password) || utf8_length(password) < min_password_length ||
         utf8_length(password) > max_password_length)
-        return say("Password must be 10 to 128 characters.");
-    about.push_back(site::name_of_school());
-    if (input::is_easy_to_guess(password, about))
-        return say("This password is easy to guess: it is common or based on your name or email address. Try "
+        return msg("Password must be 10 to 128 characters.");
+    personal_words.push_back(site::name_of_school());
+    if (input::is_easy_to_guess(password, personal_words))
+        return msg("This password is easy to guess: it is common or based on your name or email address. Try "
                    "a few unrelated words.");
     return {};
 }
@@ -436,8 +443,8 @@ async::task<http::response> password_sign_in_page(gateway& app, http::request& r
         co_return not_found_page(app, request);
     password_input input;
     input.next = request.query.get("next").value_or("");
-    const auto who = co_await find_visitor(app, request);
-    if (who && input.next != self_merge_path) // a user who merges accounts signs in to the second one
+    const auto viewer = co_await find_viewer(app, request);
+    if (viewer && input.next != self_merge_path) // a user who merges accounts signs in to the second one
         co_return http::response::redirect(safe_redirect_path(input.next));
     co_return render_password_form(app, request, sign_in_purpose, "password", input);
 }

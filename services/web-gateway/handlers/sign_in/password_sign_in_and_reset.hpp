@@ -27,14 +27,14 @@ async::task<http::response> password_reset_form(gateway& app, http::request& req
 async::task<http::response> set_password_page(gateway& app, http::request& request);
 async::task<http::response> set_password_form(gateway& app, http::request& request);
 
-// Returns how long to wait if the limit is reached. Nullopt: the email is queued, if the account exists. `only`: the
+// Returns how long to wait if the limit is reached. Nullopt: the email is queued, if the account exists. `only_user_id`: the
 // account of a person who is signed in. `next`: where the link redirects to.
 std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, const gateway& app,
     const attempt_keys& keys, const std::string& email, const std::string& token,
-    const std::optional<base::uuid>& only = {}, const std::string& next = {});
+    const std::optional<base::uuid>& only_user_id = {}, const std::string& next = {});
 
-// What is wrong with a new password, as a catalogue key; empty if it is fine. `about`: the person's names and email.
+// What is wrong with a new password, as a catalogue key; empty if it is fine. `personal_words`: the person's names and email.
 std::string_view validate_new_password(
-    const std::string& password, const std::string& again, std::vector<std::string> about);
+    const std::string& password, const std::string& confirmation, std::vector<std::string> personal_words);
 
 } // namespace coursegate::web_gateway

@@ -39,94 +39,95 @@ struct available_methods
 
 // The value of `failed` in the page's URL and its sentence, in the order of reauth_failure.
 constexpr auto reauth_failure_texts = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"late", say("Sign-in timed out, or the link has already been used. Please try again.")},
-    {"not_agreed", say("Sign-in with {method} was cancelled. Try again or use another sign-in method.")},
-    {"no_answer", say("{method} is not responding. Please try again in a minute.")},
+    {"late", msg("Sign-in timed out, or the link has already been used. Please try again.")},
+    {"not_agreed", msg("Sign-in with {method} was cancelled. Try again or use another sign-in method.")},
+    {"no_answer", msg("{method} is not responding. Please try again in a minute.")},
     {"other_account",
-        say("A different {method} account is linked to your profile. Switch accounts in {method} or use "
+        msg("A different {method} account is linked to your profile. Switch accounts in {method} or use "
             "another sign-in method.")},
     {"misconfigured",
-        say("Sign-in with {method} is not set up correctly on this site. Use another sign-in method, or "
+        msg("Sign-in with {method} is not set up correctly on this site. Use another sign-in method, or "
             "contact the site admin.")},
 });
 
 // Empty if the URL names no failure.
-std::string failure_message_from_query(const gateway& app, const http::request& request, const visitor& who)
+std::string failure_message_from_query(
+    const gateway& app, const http::request& request, const visitor& viewer)
 {
     const auto provider = parse_provider(request.query.get("method").value_or(""));
     for (const auto& [name, sentence] : reauth_failure_texts)
         if (request.query.get("failed") == name)
             return app.pages.text(
-                who.language, sentence, {{"method", std::string(provider ? title_of(*provider) : "")}});
+                viewer.language, sentence, {{"method", std::string(provider ? title_of(*provider) : "")}});
     return {};
 }
 
 // Telegram alone is not enough for staff without a second factor.
-bool telegram_suffices_for_reauth(const visitor& who)
+bool telegram_suffices_for_reauth(const visitor& viewer)
 {
-    return !rights_of(who, right::member).is_staff() || who.auth.has_factor;
+    return !rights_of(viewer, right::member).is_staff() || viewer.auth.has_factor;
 }
 
 async::task<http::response> render_reauth_page(
-    gateway& app, const visitor& who, std::string error, bool is_mailed, int status = 200)
+    gateway& app, const visitor& viewer, std::string error, bool is_mailed, int status = 200)
 {
-    const auto own = co_await app.db.transact([&](db::transaction& tx) {
+    const auto account = co_await app.db.transact([&](db::transaction& tx) {
         available_methods out;
-        out.has_password = password_hash_of(tx, who.user_id).has_value();
-        out.linked = list_verified_identities(tx, who.user_id);
-        out.by_code = has_access_code(tx, who.user_id) && !needs_extra_verification(tx, who.user_id);
-        if (rights_of(who, right::member).is_staff() && !who.has_role(role::admin))
+        out.has_password = password_hash_of(tx, viewer.user_id).has_value();
+        out.linked = list_verified_identities(tx, viewer.user_id);
+        out.by_code = has_access_code(tx, viewer.user_id) && !needs_extra_verification(tx, viewer.user_id);
+        if (rights_of(viewer, right::member).is_staff() && !viewer.has_role(role::admin))
             out.contacts = access_contacts_json(tx, {});
-        out.by_email = find_email_recipient(tx, who.email, who.user_id).can_sign_in;
+        out.by_email = find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in;
         return out;
     });
     nlohmann::json data;
     data["methods"] = nlohmann::json::array();
     for (const auto provider : enabled_providers(app)) {
-        if (!own.linked.contains(provider) ||
-            (provider == identity_provider::telegram && !telegram_suffices_for_reauth(who)))
+        if (!account.linked.contains(provider) ||
+            (provider == identity_provider::telegram && !telegram_suffices_for_reauth(viewer)))
             continue;
         const values args{{"method", std::string(title_of(provider))}};
-        nlohmann::json one;
-        one["address"] = "/login/" + std::string(name_of(provider)) + "?next=" + resume_path;
-        one["label"] = app.pages.text(who.language, say("Sign in with {method}"), args);
-        data["methods"].push_back(std::move(one));
+        nlohmann::json item;
+        item["address"] = "/login/" + std::string(name_of(provider)) + "?next=" + resume_path;
+        item["label"] = app.pages.text(viewer.language, msg("Sign in with {method}"), args);
+        data["methods"].push_back(std::move(item));
     }
-    const bool by_bot =
-        has_bot(app) && own.linked.contains(identity_provider::telegram) && telegram_suffices_for_reauth(who);
+    const bool by_bot = has_bot(app) && account.linked.contains(identity_provider::telegram) &&
+                        telegram_suffices_for_reauth(viewer);
     data["bot"] = by_bot ? app.urls.bot_link() + "?start=site" : std::string();
-    data["email"] = display_email(who.email);
-    data["has_password"] = own.has_password;
-    data["mails"] = own.by_email && app.passwords.can_send_email_to(who.email);
+    data["email"] = display_email(viewer.email);
+    data["has_password"] = account.has_password;
+    data["mails"] = account.by_email && app.passwords.can_send_email_to(viewer.email);
     data["not_by_telegram"] =
-        !telegram_suffices_for_reauth(who) && is_telegram_sign_in(who.auth.signed_in_by);
+        !telegram_suffices_for_reauth(viewer) && is_telegram_sign_in(viewer.auth.signed_in_by);
     data["error"] = std::move(error);
     data["is_mailed"] = is_mailed;
-    if (own.by_code && is_sign_in_method_enabled(app, "code"))
+    if (account.by_code && is_sign_in_method_enabled(app, "code"))
         data["by_code"] = std::string("/login?again=1&next=") + resume_path;
-    data["has_way"] = own.has_password || !data["methods"].empty() || by_bot || data["mails"].get<bool>() ||
-                      data.contains("by_code");
-    data["runs_site"] = who.has_role(role::admin);
-    data["account"] = base::to_string(who.user_id);
-    data["to_ask"] = own.contacts;
-    co_return app.pages.render("reauthentication", data, reader_of(who), status);
+    data["has_way"] = account.has_password || !data["methods"].empty() || by_bot ||
+                      data["mails"].get<bool>() || data.contains("by_code");
+    data["runs_site"] = viewer.has_role(role::admin);
+    data["account"] = base::to_string(viewer.user_id);
+    data["to_ask"] = account.contacts;
+    co_return app.pages.render("reauthentication", data, reader_of(viewer), status);
 }
 
 } // namespace
 
-async::task<http::response> reauth_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> reauth_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    auto failure = failure_message_from_query(app, request, who);
+    auto failure = failure_message_from_query(app, request, viewer);
     if (!failure.empty() &&
-        !needs_fresh_sign_in(who)) // a reload, or a second press, after the first has worked
+        !needs_fresh_sign_in(viewer)) // a reload, or a second press, after the first has worked
         co_return http::response::redirect(resume_path);
     co_return co_await render_reauth_page(
-        app, who, std::move(failure), request.query.get("sent").has_value());
+        app, viewer, std::move(failure), request.query.get("sent").has_value());
 }
 
-http::response reauth_failed_redirect(identity_provider provider, reauth_failure why)
+http::response reauth_failed_redirect(identity_provider provider, reauth_failure reason)
 {
-    const auto failure = reauth_failure_texts.at(static_cast<std::size_t>(why)).first;
+    const auto failure = reauth_failure_texts.at(static_cast<std::size_t>(reason)).first;
     auto out = http::response::redirect(
         "/login/reauthenticate?method=" + std::string(name_of(provider)) + "&failed=" + std::string(failure));
     out.headers.set("Cache-Control", "no-store");
@@ -136,20 +137,20 @@ http::response reauth_failed_redirect(identity_provider provider, reauth_failure
 // A crash before COMMIT keeps the old session. After a crash between COMMIT and the response, the browser is signed
 // out, and the person signs in.
 async::task<http::response> complete_provider_reauth(
-    gateway& app, http::request& request, const visitor& who, const identity& proved)
+    gateway& app, http::request& request, const visitor& viewer, const identity& proved)
 {
     const auto method = name_of(proved.provider);
     const auto token = generate_token();
     auto session = prepare_session(request, token, method);
-    session.user_id = who.user_id;
-    const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
-        const bool is_own = find_identity_owner(tx, proved) == who.user_id &&
-                            list_verified_identities(tx, who.user_id).contains(proved.provider);
+    session.user_id = viewer.user_id;
+    const bool is_confirmed = co_await app.db.transact([&](db::transaction& tx) {
+        const bool is_own = find_identity_owner(tx, proved) == viewer.user_id &&
+                            list_verified_identities(tx, viewer.user_id).contains(proved.provider);
         if (is_own)
-            start_session(tx, who.as_actor(request), session);
+            start_session(tx, viewer.as_actor(request), session);
         return is_own;
     });
-    if (!is_in) {
+    if (!is_confirmed) {
         log_failed_sign_in(app, request, method, "unknown", std::string(method) + "/" + proved.subject);
         co_return reauth_failed_redirect(proved.provider, reauth_failure::other_account);
     }
@@ -159,57 +160,58 @@ async::task<http::response> complete_provider_reauth(
 
 // Guesses count by account, so no stranger can use them up. A crash before COMMIT keeps the old session. After a crash
 // between COMMIT and the response, the browser is signed out, and the person signs in.
-async::task<http::response> reauth_password_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> reauth_password_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto f = submitted_form(request);
     const base::secret password(f.text("password"));
     f.reject_unread_fields();
-    const auto keys = attempt_keys_of(app, request, base::to_string(who.user_id), "own_password");
+    const auto keys = attempt_keys_of(app, request, base::to_string(viewer.user_id), "own_password");
     std::string hash;
     std::optional<std::chrono::seconds> wait;
     co_await app.db.transact([&](db::transaction& tx) {
         const auto s = load_sign_in_state(tx, keys, "");
         wait = lockout_remaining(s.failures, s.now);
-        hash = password_hash_of(tx, who.user_id).value_or("");
+        hash = password_hash_of(tx, viewer.user_id).value_or("");
     });
     if (wait)
-        co_return with_retry_after(*wait, co_await render_reauth_page(app, who,
+        co_return with_retry_after(*wait, co_await render_reauth_page(app, viewer,
                                               too_many_attempts_message(app, request, *wait), false, 429));
-    const bool fits = co_await verify_password(app.passwords, password, hash, base::to_string(who.user_id));
+    const bool fits =
+        co_await verify_password(app.passwords, password, hash, base::to_string(viewer.user_id));
     const auto token = generate_token();
     auto session = prepare_session(request, token, "password");
-    session.user_id = who.user_id;
-    const auto by = who.as_actor(request);
-    const bool is_in = co_await app.db.transact([&](db::transaction& tx) {
-        const bool is_correct = fits && lock_password_if_current(tx, who.user_id, hash);
+    session.user_id = viewer.user_id;
+    const auto by = viewer.as_actor(request);
+    const bool is_confirmed = co_await app.db.transact([&](db::transaction& tx) {
+        const bool is_correct = fits && lock_password_if_current(tx, viewer.user_id, hash);
         if (is_correct)
             start_session(tx, by, session);
         else
             record_sign_in_failure(tx, keys);
         return is_correct;
     });
-    if (is_in) {
+    if (is_confirmed) {
         count_sign_in("signed_in");
         co_return signed_in_response(token, resume_path);
     }
-    log_failed_sign_in(app, request, "password", "wrong", who.email);
-    auto wrong = app.pages.text(who.language, say("Incorrect password."));
-    co_return co_await render_reauth_page(app, who, std::move(wrong), false, 422);
+    log_failed_sign_in(app, request, "password", "wrong", viewer.email);
+    auto wrong = app.pages.text(viewer.language, msg("Incorrect password."));
+    co_return co_await render_reauth_page(app, viewer, std::move(wrong), false, 422);
 }
 
 // A crash before COMMIT stores nothing, and the person asks again. After COMMIT the timer of any gateway sends the
 // email.
-async::task<http::response> reauth_email_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> reauth_email_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    if (!app.passwords.can_send_email_to(who.email))
-        co_return app.pages.error_page(404, reader_of(who));
-    const auto keys = email_request_keys(app, request, who.email, "password_email");
+    if (!app.passwords.can_send_email_to(viewer.email))
+        co_return app.pages.error_page(404, reader_of(viewer));
+    const auto keys = email_request_keys(app, request, viewer.email, "password_email");
     const auto token = generate_token();
     const auto wait = co_await app.db.transact([&](db::transaction& tx) {
-        return queue_sign_in_link_email(tx, app, keys, who.email, token, who.user_id);
+        return queue_sign_in_link_email(tx, app, keys, viewer.email, token, viewer.user_id);
     });
     if (wait)
-        co_return with_retry_after(*wait, co_await render_reauth_page(app, who,
+        co_return with_retry_after(*wait, co_await render_reauth_page(app, viewer,
                                               too_many_attempts_message(app, request, *wait), false, 429));
     co_return http::response::redirect("/login/reauthenticate?sent=1");
 }

@@ -65,10 +65,10 @@ std::string format_unambiguous_price(
     std::from_chars(typed.data(), typed.data() + typed.size(), quantity);
     if (!asked.get("code").value_or("").empty() || quantity == 0)
         return {};
-    const auto way = asked.get("payment_method").value_or(""); // "stripe USD 1900"
+    const auto payment_method = asked.get("payment_method").value_or(""); // "stripe USD 1900"
     std::vector<std::string> possible;
     for (const auto& [currency, amount] : offer.prices)
-        if (way.empty() || way.find(" " + currency + " ") != way.npos)
+        if (payment_method.empty() || payment_method.find(" " + currency + " ") != payment_method.npos)
             possible.push_back(
                 base::format_money({amount * quantity, base::parse_currency(currency).value()}, language));
     return possible.size() == 1 ? possible.front() : std::string();
@@ -80,13 +80,13 @@ std::string_view subscription_prompt(const offer_on_sale& offer, const std::stri
     const auto asked = http::query::parse(query);
     if (asked.get("plan") != "subscription" || offer.renewal_terms.empty())
         return {};
-    const auto way = asked.get("payment_method").value_or("");
+    const auto payment_method = asked.get("payment_method").value_or("");
     for (const auto& [currency, term] : offer.renewal_terms)
-        if (has_price && way.find(" " + currency + " ") != way.npos)
-            return currency == "XTR" ? say("Sign in to subscribe to “{title}” for {price} every 30 days.")
-                   : term == "year"  ? say("Sign in to subscribe to “{title}” for {price} a year.")
-                                     : say("Sign in to subscribe to “{title}” for {price} a month.");
-    return say("Sign in to subscribe to “{title}”.");
+        if (has_price && payment_method.find(" " + currency + " ") != payment_method.npos)
+            return currency == "XTR" ? msg("Sign in to subscribe to “{title}” for {price} every 30 days.")
+                   : term == "year"  ? msg("Sign in to subscribe to “{title}” for {price} a year.")
+                                     : msg("Sign in to subscribe to “{title}” for {price} a month.");
+    return msg("Sign in to subscribe to “{title}”.");
 }
 
 } // namespace
@@ -150,13 +150,13 @@ async::task<std::string> sign_in_prompt_for(gateway& app, const http::request& r
     const auto end = std::min(next.find_first_of("?#"), next.size());
     const auto path = next.substr(0, end);
     if (path == self_merge_path)
-        co_return app.pages.text(language, say("Now sign in to your other account."));
+        co_return app.pages.text(language, msg("Now sign in to your other account."));
     if (path == "/help/ask")
-        co_return app.pages.text(language, say("Sign in to ask your question so we can reply."));
+        co_return app.pages.text(language, msg("Sign in to ask your question so we can reply."));
     if (is_lesson_link(path))
-        co_return app.pages.text(language, say("Sign in to watch this lesson."));
+        co_return app.pages.text(language, msg("Sign in to watch this lesson."));
     if (is_invitation_page(path))
-        co_return app.pages.text(language, say("Sign in to accept the invitation."));
+        co_return app.pages.text(language, msg("Sign in to accept the invitation."));
     const auto product_id = product_id_from_path(path);
     if (!product_id)
         co_return std::string();
@@ -174,10 +174,10 @@ async::task<std::string> sign_in_prompt_for(gateway& app, const http::request& r
     const values args{{"title", offer->title}, {"price", price}};
     if (const auto prompt = subscription_prompt(*offer, query, !price.empty()); !prompt.empty())
         co_return app.pages.text(language, prompt, args);
-    if (std::ranges::any_of(offer->prices, [](const auto& one) { return one.second == 0; }))
-        co_return app.pages.text(language, say("Sign in to get “{title}” for free."), args);
+    if (std::ranges::any_of(offer->prices, [](const auto& entry) { return entry.second == 0; }))
+        co_return app.pages.text(language, msg("Sign in to get “{title}” for free."), args);
     co_return app.pages.text(language,
-        price.empty() ? say("Sign in to buy “{title}”.") : say("Sign in to buy “{title}” for {price}."),
+        price.empty() ? msg("Sign in to buy “{title}”.") : msg("Sign in to buy “{title}” for {price}."),
         args);
 }
 
@@ -196,11 +196,11 @@ bool needs_receipt_email(const std::string& next)
 http::response sign_in_error_page(const gateway& app, const http::request& request, int status,
     std::string_view sentence, std::string_view method_title, const std::string& next)
 {
-    const auto who = reader_of(request);
+    const auto seen_by = reader_of(request);
     nlohmann::json data;
-    data["sentence"] = app.pages.text(who.language, sentence, {{"method", std::string(method_title)}});
+    data["sentence"] = app.pages.text(seen_by.language, sentence, {{"method", std::string(method_title)}});
     data["sign_in"] = data["here"] = with_next_param("/login", next);
-    auto out = app.pages.render("sign_in_error", data, who, status);
+    auto out = app.pages.render("sign_in_error", data, seen_by, status);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }

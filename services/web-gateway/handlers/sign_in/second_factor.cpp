@@ -24,30 +24,30 @@ namespace {
 constexpr const char* second_factor_settings_path = "/profile/second-factor";
 
 async::task<http::response> render_two_factor_settings(
-    gateway& app, const visitor& who, std::string error, int status = 200)
+    gateway& app, const visitor& viewer, std::string error, int status = 200)
 {
-    const bool is_enabled = who.auth.has_factor;
+    const bool is_enabled = viewer.auth.has_factor;
     second_factor now;
     co_await app.db.transact([&](db::transaction& tx) {
         if (!is_enabled)
-            now.secret = pending_totp_secret(tx, app.keys, who.user_id, generate_totp_secret());
-        else if (auto found = load_second_factor(tx, app.keys, who.user_id))
+            now.secret = pending_totp_secret(tx, app.keys, viewer.user_id, generate_totp_secret());
+        else if (auto found = load_second_factor(tx, app.keys, viewer.user_id))
             now = std::move(*found);
     });
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     nlohmann::json data;
     data["error"] = std::move(error);
     data["once"] = base::to_string(base::new_uuid());
-    data["is_required"] = who.has_role(role::admin);
+    data["is_required"] = viewer.has_role(role::admin);
     if (is_enabled) {
         data["on"]["since"] =
-            tr.text(say("Enabled on {day}."), {{"day", tr.format_day(now.since.value_or(base::now()))}});
+            tr.text(msg("Enabled on {day}."), {{"day", tr.format_day(now.since.value_or(base::now()))}});
         data["on"]["codes"] =
-            tr.plural(say("{n} recovery code left."), say("{n} recovery codes left."), now.recovery_codes);
+            tr.plural(msg("{n} recovery code left."), msg("{n} recovery codes left."), now.recovery_codes);
     }
     else {
         const auto drawn = make_totp_qr_code(
-            now.secret, is_placeholder_email(who.email) ? tr.seen_by.name.value_or("") : who.email);
+            now.secret, is_placeholder_email(viewer.email) ? tr.seen_by.name.value_or("") : viewer.email);
         data["offer"]["size"] = drawn.size;
         data["offer"]["path"] = drawn.path;
         data["offer"]["says"] = drawn.uri;
@@ -75,16 +75,16 @@ stored_response issue_recovery_codes(
 }
 
 http::response render_recovery_codes(
-    const gateway& app, const http::request& request, const visitor& who, const stored_response& made)
+    const gateway& app, const http::request& request, const visitor& viewer, const stored_response& stored)
 {
     nlohmann::json data;
     data["codes"] = nlohmann::json::array();
-    const auto response = nlohmann::json::parse(made.body);
+    const auto response = nlohmann::json::parse(stored.body);
     for (const auto& code : response.at("codes"))
         data["codes"].push_back({{"code", code}});
     data["next_action"] = pending_resume_path(request).empty() ? std::string(second_factor_settings_path)
                                                                : pending_resume_path(request);
-    return app.pages.render("recovery_codes", data, reader_of(who));
+    return app.pages.render("recovery_codes", data, reader_of(viewer));
 }
 
 } // namespace
@@ -94,83 +94,86 @@ std::string recovery_code_hmac(const gateway& app, const base::uuid& user_id, st
     return app.keys.hmac("recovery_code", base::to_string(user_id) + "/" + normalize_recovery_code(entered));
 }
 
-async::task<http::response> two_factor_settings_page(gateway& app, http::request&, const visitor& who)
+async::task<http::response> two_factor_settings_page(gateway& app, http::request&, const visitor& viewer)
 {
-    if (!who.auth.has_factor) // the page shows the secret
-        require_fresh_sign_in(who);
-    co_return co_await render_two_factor_settings(app, who, "");
+    if (!viewer.auth.has_factor) // the page shows the secret
+        require_fresh_sign_in(viewer);
+    co_return co_await render_two_factor_settings(app, viewer, "");
 }
 
 // One transaction stores the factor, the recovery codes and the encrypted response. A crash before COMMIT
 // keeps the offer. After COMMIT, sending the form again shows the same codes.
-async::task<http::response> enable_two_factor_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> enable_two_factor_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    require_fresh_sign_in(who, second_factor_settings_path);
-    auto elsewhere = co_await redirect_if_delegated_session(app, who, second_factor_settings_path);
+    require_fresh_sign_in(viewer, second_factor_settings_path);
+    auto elsewhere = co_await redirect_if_delegated_session(app, viewer, second_factor_settings_path);
     if (elsewhere)
         co_return std::move(*elsewhere);
     auto submitted = submitted_form(request);
-    const auto call = form_idempotency_key(who, request, submitted);
+    const auto call = form_idempotency_key(viewer, request, submitted);
     const auto entered = input::strip_digit_separators(submitted.text("code"));
     submitted.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    bool fits = true;
-    const auto made = co_await app.db.transact([&](db::transaction& tx) {
+    const auto by = viewer.as_actor(request);
+    bool is_correct = true;
+    const auto stored = co_await app.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, app.keys, call, [&] {
-            const auto offered = load_second_factor(tx, app.keys, who.user_id);
+            const auto offered = load_second_factor(tx, app.keys, viewer.user_id);
             const auto step = offered && !offered->since
                                   ? verify_totp_code(offered->secret, entered, base::now())
                                   : std::nullopt;
-            fits = step.has_value();
-            if (!fits)
+            is_correct = step.has_value();
+            if (!is_correct)
                 return json_response(422, {});
             queue_security_alert(
-                tx, who.user_id, security_change::changed, say("Two-factor authentication enabled"));
-            enable_second_factor(tx, by, who.user_id, *step);
-            record_second_factor_passed(tx, who.session_id);
-            return issue_recovery_codes(tx, app, by, who.user_id);
+                tx, viewer.user_id, security_change::changed, msg("Two-factor authentication enabled"));
+            enable_second_factor(tx, by, viewer.user_id, *step);
+            record_second_factor_passed(tx, viewer.session_id);
+            return issue_recovery_codes(tx, app, by, viewer.user_id);
         });
     });
-    if (fits)
-        co_return render_recovery_codes(app, request, who, made);
-    if (who.auth.has_factor)
+    if (is_correct)
+        co_return render_recovery_codes(app, request, viewer, stored);
+    if (viewer.auth.has_factor)
         co_return http::response::redirect(second_factor_settings_path);
-    auto wrong = app.pages.text(who.language,
-        say("Incorrect code. Enter the current code from your authenticator app, and check that the "
+    auto wrong = app.pages.text(viewer.language,
+        msg("Incorrect code. Enter the current code from your authenticator app, and check that the "
             "time on your phone is correct."));
-    co_return co_await render_two_factor_settings(app, who, std::move(wrong), 422);
+    co_return co_await render_two_factor_settings(app, viewer, std::move(wrong), 422);
 }
 
 async::task<http::response> regenerate_recovery_codes_form(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    require_fresh_sign_in(who);
+    require_fresh_sign_in(viewer);
     auto f = submitted_form(request);
-    const auto call = form_idempotency_key(who, request, f);
+    const auto call = form_idempotency_key(viewer, request, f);
     f.reject_unread_fields();
-    if (!who.auth.has_factor)
+    if (!viewer.auth.has_factor)
         co_return http::response::redirect(second_factor_settings_path);
-    const auto by = who.as_actor(request);
-    const auto made = co_await app.db.transact([&](db::transaction& tx) {
+    const auto by = viewer.as_actor(request);
+    const auto stored = co_await app.db.transact([&](db::transaction& tx) {
         return run_idempotent(tx, app.keys, call, [&] {
-            queue_security_alert(tx, who.user_id, security_change::changed, say("Recovery codes generated"));
-            return issue_recovery_codes(tx, app, by, who.user_id);
+            queue_security_alert(
+                tx, viewer.user_id, security_change::changed, msg("Recovery codes generated"));
+            return issue_recovery_codes(tx, app, by, viewer.user_id);
         });
     });
-    co_return render_recovery_codes(app, request, who, made);
+    co_return render_recovery_codes(app, request, viewer, stored);
 }
 
 // A crash before COMMIT leaves the factor on. After COMMIT, sending the form again finds it off.
-async::task<http::response> disable_two_factor_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> disable_two_factor_form(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    require_fresh_sign_in(who);
+    require_fresh_sign_in(viewer);
     auto f = submitted_form(request);
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
-        if (remove_second_factor(tx, by, who.user_id, "second_factor.disable"))
+        if (remove_second_factor(tx, by, viewer.user_id, "second_factor.disable"))
             queue_security_alert(
-                tx, who.user_id, security_change::changed, say("Two-factor authentication disabled"));
+                tx, viewer.user_id, security_change::changed, msg("Two-factor authentication disabled"));
     });
     co_return http::response::redirect("/profile?saved=1");
 }
@@ -181,14 +184,14 @@ async::task<http::response> reset_two_factor_route(gateway& app, api_call& call)
 {
     const auto id = path_uuid(call.request, "id");
     body_reader body(call.request);
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
         require_user_by_id_or_email(tx, base::to_string(id), "id");
         if (!remove_second_factor(tx, call.by, id, "second_factor.reset"))
             throw request_error(error_kind::not_found, slug::not_found,
                 "This user has not enabled two-factor authentication.", "id");
-        queue_security_alert(tx, id, security_change::changed, say("Two-factor authentication reset"));
+        queue_security_alert(tx, id, security_change::changed, msg("Two-factor authentication reset"));
         end_all_sessions(tx, call.by, id);
         stored_response out;
         out.status = 204;

@@ -83,14 +83,14 @@ http::response signed_in_response(
     return out;
 }
 
-http::response render_message_page(const gateway& app, const reader& who, int status,
+http::response render_message_page(const gateway& app, const reader& viewer, int status,
     std::string_view heading, std::string_view sentence, const std::string& continue_url,
     std::string_view method_title)
 {
     const values args{{"method", std::string(method_title)}};
-    const auto page = app.pages.message_page(app.pages.text(who.language, heading),
-        app.pages.text(who.language, sentence, args), continue_url, who);
-    auto out = app.pages.wrap_in_layout(page, {}, who, status);
+    const auto page = app.pages.message_page(app.pages.text(viewer.language, heading),
+        app.pages.text(viewer.language, sentence, args), continue_url, viewer);
+    auto out = app.pages.wrap_in_layout(page, {}, viewer, status);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
@@ -104,10 +104,10 @@ http::response database_unavailable_page(const gateway& app, const http::request
     return away;
 }
 
-void count_sign_in(std::string_view how)
+void count_sign_in(std::string_view outcome)
 {
-    metrics::get_counter(
-        "coursegate_sign_ins_total", "Website sign-in attempts, by outcome", {{"outcome", std::string(how)}})
+    metrics::get_counter("coursegate_sign_ins_total", "Website sign-in attempts, by outcome",
+        {{"outcome", std::string(outcome)}})
         .increment();
 }
 

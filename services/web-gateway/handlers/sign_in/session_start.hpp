@@ -44,12 +44,12 @@ http::response signed_in_response(
 
 // A page with one sentence and a link onward; heading and sentence are catalogue keys. The responses of both functions
 // are never cached.
-http::response render_message_page(const gateway& app, const reader& who, int status,
+http::response render_message_page(const gateway& app, const reader& viewer, int status,
     std::string_view heading, std::string_view sentence, const std::string& continue_url,
     std::string_view method_title = {});
 
 http::response database_unavailable_page(const gateway& app, const http::request& request);
 
-void count_sign_in(std::string_view how);
+void count_sign_in(std::string_view outcome);
 
 } // namespace coursegate::web_gateway

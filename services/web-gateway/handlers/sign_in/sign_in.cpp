@@ -42,13 +42,13 @@ constexpr std::size_t code_digits = 9;
 // One sentence for a wrong code, an ended code, an unknown email and an invalid email. The page must not reveal who
 // has an account, or which part was right.
 constexpr auto wrong_code_text =
-    say("Incorrect email or access code. The code has 9 digits. If you have added another sign-in "
+    msg("Incorrect email or access code. The code has 9 digits. If you have added another sign-in "
         "method, the code no longer works: use that method instead.");
 constexpr auto link_emailed_text =
-    say("The code is correct. To finish signing in, open the link we just emailed you. Accounts "
+    msg("The code is correct. To finish signing in, open the link we just emailed you. Accounts "
         "with a staff role or courses from several authors require this extra step.");
 constexpr auto code_insufficient_text =
-    say("The code is correct, but it is not enough for accounts with a staff role or courses from "
+    msg("The code is correct, but it is not enough for accounts with a staff role or courses from "
         "several authors. Sign in with Stepik or Telegram, or ask an admin for a sign-in link.");
 
 // What somebody typed, to be shown again.
@@ -179,9 +179,9 @@ attempt make_code_attempt(
 
 bool is_access_code_superseded(const gateway& app, const sign_in_state& state)
 {
-    const auto on = enabled_providers(app);
+    const auto enabled = enabled_providers(app);
     return std::any_of(state.linked.begin(), state.linked.end(), [&](identity_provider provider) {
-        return on.contains(provider) ||
+        return enabled.contains(provider) ||
                (provider == identity_provider::telegram && !app.urls.telegram_bot.empty());
     });
 }
@@ -192,8 +192,8 @@ access_code_attempt sign_in_with_access_code(
     db::transaction& tx, const gateway& app, const http::request& request, attempt code_attempt)
 {
     access_code_attempt out;
-    const auto whose = find_user_by_access_code(tx, app.keys, code_attempt.email, code_attempt.code);
-    auto state = load_sign_in_state(tx, code_attempt.keys, code_attempt.email, whose);
+    const auto code_owner = find_user_by_access_code(tx, app.keys, code_attempt.email, code_attempt.code);
+    auto state = load_sign_in_state(tx, code_attempt.keys, code_attempt.email, code_owner);
     if (code_attempt.trusted_keys && lockout_remaining(state.failures, state.now)) {
         code_attempt.keys = code_attempt.trusted_keys->second;
         state =
@@ -226,10 +226,10 @@ access_code_attempt sign_in_with_access_code(
         }
         return out;
     }
-    visitor who;
-    who.user_id = user_id;
+    visitor viewer;
+    viewer.user_id = user_id;
     code_attempt.session.user_id = user_id;
-    start_session(tx, who.as_actor(request), code_attempt.session);
+    start_session(tx, viewer.as_actor(request), code_attempt.session);
     out.result = attempt_outcome::signed_in;
     out.user_id = user_id;
     return out;
@@ -239,15 +239,15 @@ access_code_attempt sign_in_with_access_code(
 
 std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx, const gateway& app,
     const attempt_keys& keys, const std::string& email, const std::string& token,
-    const std::optional<base::uuid>& only)
+    const std::optional<base::uuid>& only_user_id)
 {
     const auto s = load_sign_in_state(tx, keys, "");
     if (const auto wait = lockout_remaining(s.failures, s.now))
         return wait;
     record_sign_in_failure(tx, keys);
-    const auto to = find_email_recipient(tx, email, only);
-    save_emailed_link(tx, to.sign_in_user_id(), base::sha256(token));
-    queue_credential_email(tx, app.keys, to, "sign_in_link", base::secret(token), keys.source);
+    const auto recipient = find_email_recipient(tx, email, only_user_id);
+    save_emailed_link(tx, recipient.sign_in_user_id(), base::sha256(token));
+    queue_credential_email(tx, app.keys, recipient, "sign_in_link", base::secret(token), keys.source);
     return std::nullopt;
 }
 
@@ -270,7 +270,7 @@ std::string email_validation_message(
         return translate_error(app.pages, reader_of(request).language, read.error);
     return is_placeholder_email(*read.value)
                ? translate_for_request(
-                     app, request, say("Enter a valid email address, such as name@example.org."))
+                     app, request, msg("Enter a valid email address, such as name@example.org."))
                : std::string();
 }
 
@@ -295,13 +295,13 @@ async::task<http::response> login_page(gateway& app, http::request& request)
         request.log.warning("the database is not available");
     }
     // A public page treats a user who still owes the second factor as anonymous, and redirects them here.
-    const bool lacks_factor = session && challenge_for_page(session->who.auth) != auth_challenge::none;
+    const bool lacks_factor = session && challenge_for_page(session->viewer.auth) != auth_challenge::none;
     if (session && !request.query.get("again") && (!lacks_factor || allows_self_sign_up(entered.next))) {
         const reauth_required factor(auth_challenge::second_factor_code, safe_redirect_path(entered.next));
-        auto on = lacks_factor ? redirect_to_reauth(app, request, session->who, factor)
-                               : http::response::redirect(safe_redirect_path(entered.next));
-        on.headers.set("Cache-Control", "no-store");
-        co_return on;
+        auto redirect = lacks_factor ? redirect_to_reauth(app, request, session->viewer, factor)
+                                     : http::response::redirect(safe_redirect_path(entered.next));
+        redirect.headers.set("Cache-Control", "no-store");
+        co_return redirect;
     }
     const login_feedback nothing;
     auto page = co_await render_login_page(app, request, 200, nothing, entered);
@@ -337,38 +337,38 @@ async::task<http::response> login_form(gateway& app, http::request& request)
     const auto token = generate_token(); // never reuse a token that the browser brought
     const auto code_attempt = make_code_attempt(app, request, entered, token);
     try {
-        auto mine = co_await begin_throttled_attempt(app, request, code_attempt.keys);
-        access_code_attempt done;
-        if (mine.wait) {
-            done.result = attempt_outcome::must_wait;
-            done.wait = *mine.wait;
+        auto attempt = co_await begin_throttled_attempt(app, request, code_attempt.keys);
+        access_code_attempt outcome;
+        if (attempt.wait) {
+            outcome.result = attempt_outcome::must_wait;
+            outcome.wait = *attempt.wait;
         }
         else {
-            done = co_await app.db.transact([&](db::transaction& tx) {
+            outcome = co_await app.db.transact([&](db::transaction& tx) {
                 return sign_in_with_access_code(tx, app, request, code_attempt);
             });
         }
-        if (done.result == attempt_outcome::signed_in) {
+        if (outcome.result == attempt_outcome::signed_in) {
             count_sign_in("signed_in");
             const auto first = co_await landing_path(app, token, entered.next);
             auto response = signed_in_response(token, permanent_method_path(first), "code");
-            trust_browser_for_account(app, entered.email, done.user_id, "code", response);
+            trust_browser_for_account(app, entered.email, outcome.user_id, "code", response);
             co_return response;
         }
-        if (done.result == attempt_outcome::wrong)
-            mine.record_failure();
-        if (done.result == attempt_outcome::must_wait) {
+        if (outcome.result == attempt_outcome::wrong)
+            attempt.record_failure();
+        if (outcome.result == attempt_outcome::must_wait) {
             log_failed_sign_in(app, request, "code", "must_wait", entered.email);
-            feedback.error = too_many_attempts_message(app, request, done.wait);
+            feedback.error = too_many_attempts_message(app, request, outcome.wait);
             auto page = co_await render_login_page(app, request, 429, feedback, entered);
-            co_return with_retry_after(done.wait, std::move(page));
+            co_return with_retry_after(outcome.wait, std::move(page));
         }
-        if (done.result == attempt_outcome::mailed) {
+        if (outcome.result == attempt_outcome::mailed) {
             log_failed_sign_in(app, request, "code", "half", entered.email);
             feedback.next_step = translate_for_request(app, request, link_emailed_text);
             co_return co_await render_login_page(app, request, 200, feedback, entered);
         }
-        const bool is_correct = done.result == attempt_outcome::code_insufficient;
+        const bool is_correct = outcome.result == attempt_outcome::code_insufficient;
         log_failed_sign_in(app, request, "code", is_correct ? "refused" : "wrong", entered.email);
         feedback.error =
             translate_for_request(app, request, is_correct ? code_insufficient_text : wrong_code_text);
@@ -381,24 +381,24 @@ async::task<http::response> login_form(gateway& app, http::request& request)
 
 // Here and below: a crash before COMMIT keeps the session; the person gets no response and tries again. After
 // COMMIT the session has ended, whatever cookie the browser still has.
-async::task<http::response> logout_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> logout_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact(
-        [&](db::transaction& tx) { return end_session(tx, by, who.user_id, who.session_id); });
+        [&](db::transaction& tx) { return end_session(tx, by, viewer.user_id, viewer.session_id); });
     co_return signed_out_response();
 }
 
 // For a session that has already ended, or belongs to somebody else, the response is the same and nothing
 // ends.
-async::task<http::response> end_session_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> end_session_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto f = submitted_form(request);
     const auto id = validate_uuid(f.text("session"), "session");
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
-    co_await app.db.transact([&](db::transaction& tx) { return end_session(tx, by, who.user_id, id); });
-    co_return id == who.session_id ? signed_out_response() : http::response::redirect("/profile");
+    const auto by = viewer.as_actor(request);
+    co_await app.db.transact([&](db::transaction& tx) { return end_session(tx, by, viewer.user_id, id); });
+    co_return id == viewer.session_id ? signed_out_response() : http::response::redirect("/profile");
 }
 
 } // namespace coursegate::web_gateway

@@ -23,14 +23,14 @@ std::string email_validation_message(
     const gateway& app, const http::request& request, const std::string& email);
 
 // For signed-in users.
-async::task<http::response> logout_form(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> end_session_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> logout_form(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> end_session_form(gateway& app, http::request& request, const visitor& viewer);
 
 // Returns how long to wait if the limit is reached. Nullopt: the email is queued, if the account exists. Each email
 // counts as a failed attempt, so nobody can flood a mailbox. The same statements run for an unknown email.
 std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx, const gateway& app,
     const attempt_keys& keys, const std::string& email, const std::string& token,
-    const std::optional<base::uuid>& only = {});
+    const std::optional<base::uuid>& only_user_id = {});
 
 // Redirects to the sign-in page, and makes the browser drop the session cookie and all that pages have
 // stored.

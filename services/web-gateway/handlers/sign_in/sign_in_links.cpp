@@ -32,10 +32,10 @@ namespace coursegate::web_gateway {
 namespace {
 
 constexpr std::string_view csrf_purpose = "link_csrf";
-constexpr auto heading = say("Invalid or expired link");
+constexpr auto heading = msg("Invalid or expired link");
 constexpr auto link_expired_text =
-    say("The link has already been used or has expired. Request a new one, or sign in another way.");
-constexpr auto not_from_telegram = say("This Telegram sign-in is invalid or has expired. Please try again.");
+    msg("The link has already been used or has expired. Request a new one, or sign in another way.");
+constexpr auto not_from_telegram = msg("This Telegram sign-in is invalid or has expired. Please try again.");
 
 std::string sign_in_link_path(const std::string& token)
 {
@@ -64,7 +64,7 @@ stored_response issue_bot_sign_in_link(db::transaction& tx, const gateway& app, 
     sign_in_link link;
     link.token_hash = base::sha256(token);
     link.user_id = user_id;
-    link.signed_in_by = by.through ? "bot_link" : "staff_link";
+    link.signed_in_by = by.via_daemon ? "bot_link" : "staff_link";
     return issue_sign_in_link(tx, app, by, link, token);
 }
 
@@ -74,17 +74,17 @@ std::optional<sign_in_link> redeem_sign_in_link(
     auto link = consume_sign_in_link(tx, hash);
     if (!link)
         return std::nullopt;
-    visitor who;
-    who.user_id = link->user_id;
+    visitor viewer;
+    viewer.user_id = link->user_id;
     session.user_id = link->user_id;
     session.signed_in_by = link->signed_in_by;
     session.issued_by = link->issued_by;
     if (link->signed_in_by == "mail_link")
-        apply_email_proof(tx, who.as_actor(request), link->user_id);
+        apply_email_proof(tx, viewer.as_actor(request), link->user_id);
     const auto previous = session.replaces ? find_session(tx, *session.replaces) : std::nullopt;
     const bool is_reauthentication =
         previous && previous->user_id == link->user_id && !may_be_forwarded(tx, previous->session_id);
-    start_session(tx, who.as_actor(request), session);
+    start_session(tx, viewer.as_actor(request), session);
     if (!is_reauthentication)
         mark_session_as_forwardable(tx, session.session_id);
     return link;
@@ -93,7 +93,7 @@ std::optional<sign_in_link> redeem_sign_in_link(
 // A signed-in user is redirected; nobody is signed in by a used or expired link.
 async::task<http::response> link_expired_page(gateway& app, http::request& request, std::string next)
 {
-    const auto here = co_await find_visitor(app, request);
+    const auto here = co_await find_viewer(app, request);
     if (here)
         co_return http::response::redirect(
             safe_redirect_path(next.empty() ? pending_resume_path(request) : next));
@@ -129,29 +129,29 @@ stored_response issue_recovery_link(db::transaction& tx, const gateway& app, con
 async::task<http::response> create_sign_in_link_route(gateway& app, api_call& call)
 {
     body_reader body(call.request);
-    const auto who = body.text("user");
+    const auto id_or_email = body.text("user");
     const auto make =
         body.optional_flag("restore_access").value_or(false) ? issue_recovery_link : issue_bot_sign_in_link;
-    call.by.why = body.optional_reason();
+    call.by.reason = body.optional_reason();
     body.reject_unread_fields();
     const auto token = generate_token();
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
-        return make(tx, app, call.by, require_user_by_id_or_email(tx, who, "user").id, token);
+        return make(tx, app, call.by, require_user_by_id_or_email(tx, id_or_email, "user").id, token);
     });
 }
 
 // Refuses API keys: a stolen key must not be exchanged for a session.
 async::task<http::response> create_my_sign_in_link_route(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
     body_reader(request).reject_unread_fields();
-    if (!who.through)
+    if (!viewer.via_daemon)
         throw request_error(error_kind::forbidden, slug::forbidden,
             "This endpoint only accepts service requests on behalf of a user.");
     const auto token = generate_token();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await write_idempotently(app, request, by,
-        [&](db::transaction& tx) { return issue_bot_sign_in_link(tx, app, by, who.user_id, token); });
+        [&](db::transaction& tx) { return issue_bot_sign_in_link(tx, app, by, viewer.user_id, token); });
 }
 
 async::task<http::response> sign_in_link_page(gateway& app, http::request& request)
@@ -196,7 +196,7 @@ async::task<http::response> sign_in_link_form(gateway& app, http::request& reque
         csrf.clear();
     }
     if (!is_well_formed_token(token) || !login_csrf_error(app, request, csrf_purpose, csrf).empty()) {
-        const auto here = co_await find_visitor(app, request); // the button was pressed twice
+        const auto here = co_await find_viewer(app, request); // the button was pressed twice
         co_return here ? http::response::redirect(safe_redirect_path(next))
                        : app.pages.error_page(403, reader_of(request));
     }
@@ -208,9 +208,9 @@ async::task<http::response> sign_in_link_form(gateway& app, http::request& reque
             [&](db::transaction& tx) { return redeem_sign_in_link(tx, request, hash, session); });
         if (used)
             count_sign_in("signed_in");
-        const bool is_in = used || co_await is_session_active(app, session_token);
+        const bool is_signed_in = used || co_await is_session_active(app, session_token);
         const auto method = used ? used->signed_in_by : std::string();
-        if (is_in) {
+        if (is_signed_in) {
             const auto wanted = link_return_path(request, next);
             const auto first = co_await landing_path(app, session_token, wanted);
             co_return signed_in_response(
@@ -241,27 +241,27 @@ async::task<http::response> handle_widget_callback(gateway& app, http::request& 
     const auto browser = identify_browser(request);
     const auto token = base::to_hex(app.keys.hmac("widget_link", browser.id + "/" + login.signature));
     std::optional<base::uuid> user;
-    const bool made = co_await app.db.transact([&](db::transaction& tx) {
+    const bool succeeded = co_await app.db.transact([&](db::transaction& tx) {
         user = find_user_by_telegram_id(tx, login.telegram_id);
         if (!user)
             return false;
         if (!consume_telegram_consent(tx, base::sha256(login.signature)))
             return is_sign_in_link_valid(tx, base::sha256(token));
-        visitor who;
-        who.user_id = *user;
+        visitor viewer;
+        viewer.user_id = *user;
         sign_in_link link;
         link.token_hash = base::sha256(token);
         link.user_id = *user;
         link.signed_in_by = "telegram";
-        return save_sign_in_link(tx, who.as_actor(request), link).has_value();
+        return save_sign_in_link(tx, viewer.as_actor(request), link).has_value();
     });
-    if (made) {
+    if (succeeded) {
         auto out = http::response::redirect(sign_in_link_path(token));
         set_browser_cookie(out, browser);
         out.headers.set("Cache-Control", "no-store");
         co_return out;
     }
-    const auto here = co_await find_visitor(app, request);
+    const auto here = co_await find_viewer(app, request);
     if (here)
         co_return http::response::redirect(std::string(default_redirect_path));
     log_failed_sign_in(app, request, "telegram", user ? "refused" : "unknown",

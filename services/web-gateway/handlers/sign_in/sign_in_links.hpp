@@ -12,7 +12,7 @@ namespace coursegate::web_gateway {
 async::task<http::response> create_sign_in_link_route(gateway& app, api_call& call);
 // POST /v1/me/sign-in-links: for the person that a daemon acts for
 async::task<http::response> create_my_sign_in_link_route(
-    gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
 
 // A link from staff for a person who has lost every sign-in method (handlers/people/restore_access), valid for a day.
 // The person is notified by email and by the bot.

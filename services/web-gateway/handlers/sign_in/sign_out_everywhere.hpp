@@ -26,7 +26,8 @@ std::set<std::string> parse_kept_methods(form& submitted);
 
 // /profile/sessions/end-all: signing out everywhere.
 async::task<http::response> sign_out_everywhere_page(
-    gateway& app, http::request& request, const visitor& who);
-async::task<http::response> end_all_sessions_form(gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> end_all_sessions_form(
+    gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

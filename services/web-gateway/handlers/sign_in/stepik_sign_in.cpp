@@ -37,8 +37,8 @@ std::optional<std::string> read_stepik_cookie(const http::request& request)
 
 // A crash before COMMIT stores nothing, and the person presses the button again. After a crash between COMMIT and the
 // response, the account exists, and the next attempt signs in to it.
-async::task<http::response> complete_stepik_sign_in(gateway& app, http::request& request, stepik_account who,
-    std::string next, bool creates_new_account, bool is_new)
+async::task<http::response> complete_stepik_sign_in(gateway& app, http::request& request,
+    stepik_account profile, std::string next, bool creates_new_account, bool is_new)
 {
     const auto token = generate_token(); // never reuse a token that the browser brought
     const auto session = prepare_session(request, token, "stepik");
@@ -49,33 +49,33 @@ async::task<http::response> complete_stepik_sign_in(gateway& app, http::request&
     options.creates_new_account = creates_new_account;
     options.needs_no_course = creates_new_account || allows_self_sign_up(next);
     options.confirm_first = !is_new && is_returning_browser(request);
-    const auto how = co_await app.db.transact([&](db::transaction& tx) {
+    const auto match_status = co_await app.db.transact([&](db::transaction& tx) {
         visitor signing;
         actor by = signing.as_actor(request);
-        by.who = "sign-in/stepik";
-        const auto arrived = find_or_create_by_stepik(tx, app.keys, by, who, options);
-        if (arrived.status == stepik_match_status::has_account ||
-            arrived.status == stepik_match_status::not_enrolled)
-            save_stepik_proof(tx, base::sha256(cookie), {who, next});
-        if (arrived.status != stepik_match_status::can_sign_in)
-            return arrived.status;
-        signing.user_id = arrived.user_id;
+        by.principal = "sign-in/stepik";
+        const auto match = find_or_create_by_stepik(tx, app.keys, by, profile, options);
+        if (match.status == stepik_match_status::has_account ||
+            match.status == stepik_match_status::not_enrolled)
+            save_stepik_proof(tx, base::sha256(cookie), {profile, next});
+        if (match.status != stepik_match_status::can_sign_in)
+            return match.status;
+        signing.user_id = match.user_id;
         auto begun = session;
-        begun.user_id = arrived.user_id;
+        begun.user_id = match.user_id;
         start_session(tx, signing.as_actor(request), begun);
-        return arrived.status;
+        return match.status;
     });
-    if (how == stepik_match_status::would_be_new)
+    if (match_status == stepik_match_status::would_be_new)
         co_return existing_account_prompt(app, request, identity_provider::stepik, next);
-    if (how == stepik_match_status::can_sign_in) {
+    if (match_status == stepik_match_status::can_sign_in) {
         count_sign_in("signed_in");
         const auto first = co_await landing_path(app, token, next);
         co_return signed_in_response(token, first, "stepik");
     }
-    if (how == stepik_match_status::not_enrolled && !who.unchecked_courses.empty())
+    if (match_status == stepik_match_status::not_enrolled && !profile.unchecked_courses.empty())
         co_return sign_in_error_page(
             app, request, 502, provider_down_text, title_of(identity_provider::stepik), next);
-    log_failed_sign_in(app, request, "stepik", "unknown", "stepik/" + std::to_string(who.id));
+    log_failed_sign_in(app, request, "stepik", "unknown", "stepik/" + std::to_string(profile.id));
     auto out = http::response::redirect(with_next_param("/login", next));
     out.headers.add("Set-Cookie", format_set_cookie(stepik_cookie, cookie, stepik_proof_ttl));
     out.headers.set("Cache-Control", "no-store");
@@ -90,7 +90,7 @@ async::task<http::response> handle_stepik_sign_in(
     bool is_known = false;
     std::vector<std::int64_t> courses;
     co_await app.db.transact([&](db::transaction& tx) {
-        is_known = is_verified_stepik_account(tx, stepik_user.who.id);
+        is_known = is_verified_stepik_account(tx, stepik_user.account.id);
         if (is_known) {
             courses = courses_using_student_tokens(tx); // sweeps find the enrollments in all others
             return;
@@ -99,11 +99,12 @@ async::task<http::response> handle_stepik_sign_in(
         for (const auto& c : list_courses(tx))
             courses.push_back(c.id);
     });
-    auto who = stepik_user.who;
+    auto profile = stepik_user.account;
     if (!is_known || !courses.empty())
-        who = co_await app.user_limits.yield_share_during(
+        profile = co_await app.user_limits.yield_share_during(
             request, app.providers.stepik->load_account_details(std::move(stepik_user), std::move(courses)));
-    co_return co_await complete_stepik_sign_in(app, request, std::move(who), std::move(next), false, is_new);
+    co_return co_await complete_stepik_sign_in(
+        app, request, std::move(profile), std::move(next), false, is_new);
 }
 
 async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& app, const http::request& request)
@@ -120,8 +121,8 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& app, const http
             proof = find_stepik_proof(tx, *hash);
             if (!proof)
                 return;
-            now = match_account_by_stepik(tx, proof->who);
-            may_begin = !proof->who.courses.empty() || is_enrolled_in_any_course(tx, proof->who.id);
+            now = match_account_by_stepik(tx, proof->account);
+            may_begin = !proof->account.courses.empty() || is_enrolled_in_any_course(tx, proof->account.id);
             if (now.status == stepik_match_status::has_account && now.is_owner)
                 methods = list_verified_identities(tx, now.user_id);
         });
@@ -132,7 +133,7 @@ async::task<nlohmann::json> pending_stepik_sign_in_json(gateway& app, const http
     if (!proof || now.status == stepik_match_status::can_sign_in)
         co_return nlohmann::json(); // enrolled by now: the button signs them in
     nlohmann::json out;
-    out["who"] = proof->who.display_name();
+    out["who"] = proof->account.display_name();
     if (now.status == stepik_match_status::has_account) {
         out["has_account"]["email"] = now.email;
         out["has_account"]["may_begin"] = may_begin; // only if a course here lists the person
@@ -176,7 +177,7 @@ async::task<http::response> create_stepik_account_form(gateway& app, http::reque
         if (wants_to_buy)
             proof->next = slices::find_page_by_role(slices::page_role::shop).path;
         co_return co_await complete_stepik_sign_in(
-            app, request, std::move(proof->who), std::move(proof->next), true, true);
+            app, request, std::move(proof->account), std::move(proof->next), true, true);
     }
     catch (const base::dependency_down&) {
     }

@@ -46,12 +46,12 @@ constexpr std::chrono::minutes own_link_ttl{30};
 
 // ---- What both sides have in common ----
 
-identity identity_of(const telegram_account& who)
+identity identity_of(const telegram_account& telegram)
 {
     identity out;
     out.provider = identity_provider::telegram;
-    out.subject = std::to_string(who.id);
-    out.display_name = who.username;
+    out.subject = std::to_string(telegram.id);
+    out.display_name = telegram.username;
     return out;
 }
 
@@ -100,9 +100,9 @@ std::string code_hmac(const gateway& app, std::int64_t telegram_id, const std::s
         "telegram_code", std::to_string(telegram_id) + "/" + input::strip_digit_separators(code));
 }
 
-request_error verification_failed_error(const char* field, std::string why)
+request_error verification_failed_error(const char* field, std::string message)
 {
-    return request_error(error_kind::not_found, slug::proof_not_found, std::move(why), field);
+    return request_error(error_kind::not_found, slug::proof_not_found, std::move(message), field);
 }
 
 nlohmann::json link_result_json(db::transaction& tx, const base::uuid& user_id, bool is_new)
@@ -118,11 +118,11 @@ nlohmann::json link_result_json(db::transaction& tx, const base::uuid& user_id, 
 // For a proof that is no longer valid. If a Telegram account brings it that is already linked, that person has
 // most often used the proof before.
 stored_response already_linked_or_error(
-    db::transaction& tx, const telegram_account& telegram, const char* field, std::string why)
+    db::transaction& tx, const telegram_account& telegram, const char* field, std::string message)
 {
-    if (const auto whose = find_permanent_telegram_user(tx, telegram.id))
-        return json_response(200, link_result_json(tx, *whose, false));
-    throw verification_failed_error(field, std::move(why));
+    if (const auto owner_id = find_permanent_telegram_user(tx, telegram.id))
+        return json_response(200, link_result_json(tx, *owner_id, false));
+    throw verification_failed_error(field, std::move(message));
 }
 
 // The audit log names the person as the actor: the person has just verified both sides.
@@ -130,28 +130,28 @@ actor account_owner_actor(const api_call& call, const base::uuid& user_id)
 {
     actor by = call.by;
     if (!call.daemon.empty()) {
-        by.who = audit_user_name(user_id);
-        by.through = call.daemon;
+        by.principal = audit_user_name(user_id);
+        by.via_daemon = call.daemon;
     }
     return by;
 }
 
 stored_response link_telegram_account(db::transaction& tx, const api_call& call, const base::uuid& user_id,
-    const telegram_account& telegram, const ownership_proof& how)
+    const telegram_account& telegram, const ownership_proof& proof)
 {
-    const auto done =
-        link_identity(tx, account_owner_actor(call, user_id), user_id, identity_of(telegram), how);
-    if (done == link_result::linked_to_other_user)
+    const auto result =
+        link_identity(tx, account_owner_actor(call, user_id), user_id, identity_of(telegram), proof);
+    if (result == link_result::linked_to_other_user)
         throw request_error(error_kind::conflict, slug::duplicate,
             "This Telegram account is linked to another user.", "telegram_id");
-    if (done == link_result::has_another)
+    if (result == link_result::has_another)
         throw request_error(error_kind::conflict, slug::has_another_account,
             "This user has already linked another Telegram account and must unlink it first.", "telegram_id");
     // No sweep may have listed a new student yet, and the bot's greeting would say that they are not enrolled.
     if (const auto view = courses::read_student_snapshot(tx, user_id);
         view.courses.empty() && view.student.unchecked_courses.empty())
         look_for_new_courses(tx, account_owner_actor(call, user_id), view);
-    return json_response(200, link_result_json(tx, user_id, done == link_result::linked));
+    return json_response(200, link_result_json(tx, user_id, result == link_result::linked));
 }
 
 stored_response request_link_confirmation(db::transaction& tx, const telegram_account& telegram,
@@ -185,17 +185,18 @@ stored_response link_by_return_link(db::transaction& tx, const api_call& call,
         return committed_error(
             404, slug::proof_not_found, "This link is for another Telegram account.", "token");
     }
-    const auto own = find_permanent_telegram_user(tx, telegram.id);
-    const bool merges = own && link.allows_merge && can_merge_while_linking(tx, *own, link.user_id);
+    const auto telegram_owner = find_permanent_telegram_user(tx, telegram.id);
+    const bool merges =
+        telegram_owner && link.allows_merge && can_merge_while_linking(tx, *telegram_owner, link.user_id);
     if (merges && !is_confirmed)
-        return request_link_confirmation(tx, telegram, {token_hash, {link.user_id, *own}},
-            plan_merge(tx, link.user_id, *own, merge_authority::telegram).dropped_fields);
+        return request_link_confirmation(tx, telegram, {token_hash, {link.user_id, *telegram_owner}},
+            plan_merge(tx, link.user_id, *telegram_owner, merge_authority::telegram).dropped_fields);
 
     consume_telegram_invitation(tx, token_hash);
     if (merges) {
         auto by = account_owner_actor(call, link.user_id);
-        by.why = say("The owner has signed in to both accounts.");
-        merge_accounts(tx, by, link.user_id, *own, merge_authority::telegram);
+        by.reason = msg("The owner has signed in to both accounts.");
+        merge_accounts(tx, by, link.user_id, *telegram_owner, merge_authority::telegram);
     }
     link_telegram_account(tx, call, link.user_id, telegram, {.session_id = link.session_id});
     adopt_chat_language(tx, link.user_id, telegram);
@@ -206,24 +207,26 @@ stored_response link_by_return_link(db::transaction& tx, const api_call& call,
 }
 
 stored_response link_by_token(db::transaction& tx, const api_call& call, const telegram_account& telegram,
-    const std::string& token_hash, const link_credentials& given)
+    const std::string& token_hash, const link_credentials& credentials)
 {
-    const auto opened = find_telegram_invitation(tx, token_hash);
-    if (!opened && given.question) // "already linked" would pass for the merge that was confirmed
+    const auto invitation = find_telegram_invitation(tx, token_hash);
+    if (!invitation && credentials.question) // "already linked" would pass for the merge that was confirmed
         throw verification_failed_error("token", "This link has already been used or has expired.");
-    if (!opened)
+    if (!invitation)
         return already_linked_or_error(
             tx, telegram, "token", "This link has already been used or has expired.");
-    if (opened->telegram_id)
-        return link_by_return_link(tx, call, telegram, token_hash, *opened, given.question.has_value());
+    if (invitation->telegram_id)
+        return link_by_return_link(
+            tx, call, telegram, token_hash, *invitation, credentials.question.has_value());
     // Anybody may have sent this link, so it merges nothing: a Telegram account that is linked stays where it is.
-    if (given.needs_confirmation && !given.question && !find_permanent_telegram_user(tx, telegram.id))
-        return request_link_confirmation(tx, telegram, {token_hash, {opened->user_id}});
+    if (credentials.needs_confirmation && !credentials.question &&
+        !find_permanent_telegram_user(tx, telegram.id))
+        return request_link_confirmation(tx, telegram, {token_hash, {invitation->user_id}});
     consume_telegram_invitation(tx, token_hash);
-    ownership_proof how;
-    how.issued_by = opened->issued_by;
-    how.is_by_own_link = !opened->issued_by;
-    return link_telegram_account(tx, call, opened->user_id, telegram, how);
+    ownership_proof proof;
+    proof.issued_by = invitation->issued_by;
+    proof.is_by_own_link = !invitation->issued_by;
+    return link_telegram_account(tx, call, invitation->user_id, telegram, proof);
 }
 
 // As on the site, a verified address that has no account gets one.
@@ -245,13 +248,13 @@ stored_response link_by_email(db::transaction& tx, const gateway& app, const api
 // The user claims all of `accounts` that are still unclaimed. They are merged into the account linked to this Telegram
 // account, or else into the first of them.
 stored_response link_by_phone(db::transaction& tx, const api_call& call, const telegram_account& telegram,
-    std::vector<base::uuid> accounts, bool asks)
+    std::vector<base::uuid> accounts, bool needs_confirmation)
 {
     const auto own = find_permanent_telegram_user(tx, telegram.id);
     std::erase_if(accounts, [&](const base::uuid& id) { return id == own || !is_unclaimed_account(tx, id); });
     if (accounts.empty())
         return already_linked_or_error(tx, telegram, "phone", "No user has this phone number.");
-    if (asks)
+    if (needs_confirmation)
         return request_link_confirmation(tx, telegram, {std::nullopt, accounts});
     const auto target = own.value_or(accounts.front());
     for (const auto& id : accounts)
@@ -310,9 +313,9 @@ stored_response send_verification_email(db::transaction& tx, const gateway& app,
     const std::string& email, const std::string& language, std::optional<std::chrono::seconds>& wait)
 {
     const auto limits = make_email_limit_keys(app, email, telegram_id);
-    const auto to = load_sign_in_state(tx, limits.mailbox, "");
+    const auto state = load_sign_in_state(tx, limits.mailbox, "");
     const auto by = load_sign_in_state(tx, limits.requester, "");
-    wait = std::max(lockout_remaining(to.failures, to.now), lockout_remaining(by.failures, by.now));
+    wait = std::max(lockout_remaining(state.failures, state.now), lockout_remaining(by.failures, by.now));
     if (wait) {
         const auto no = http::response::error(429, std::string(slug::too_many_requests),
             "Too many emails requested by this Telegram account or for this email address.");
@@ -321,9 +324,9 @@ stored_response send_verification_email(db::transaction& tx, const gateway& app,
     record_sign_in_failure(tx, limits.mailbox);
     record_sign_in_failure(tx, limits.requester);
     const auto code = base::random_digits(link_code_digits);
-    const auto reader = find_email_recipient(tx, email);
+    const auto recipient = find_email_recipient(tx, email);
     const auto until =
-        save_telegram_code(tx, telegram_id, reader.user_id, email, code_hmac(app, telegram_id, code));
+        save_telegram_code(tx, telegram_id, recipient.user_id, email, code_hmac(app, telegram_id, code));
     queue_sign_in_email(
         tx, app.keys, email, language, base::secret(code), limits.mailbox.source, until, "telegram_code");
     return json_response(202, {{"expires_at", base::to_iso8601(until)}});
@@ -423,29 +426,29 @@ async::task<http::response> create_telegram_page_route(gateway& app, api_call& c
 
 // A crash before COMMIT leaves no link, and a crash after COMMIT a link that nobody has seen. Either way the
 // person presses again.
-async::task<http::response> create_bot_link_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> create_bot_link_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const bool opens_at_once = request.query.get("open").has_value();
     if (!has_bot(app) && opens_at_once) // that page has the other ways to link Telegram
         co_return http::response::redirect(identities_path);
     if (!has_bot(app))
-        co_return app.pages.error_page(404, reader_of(who));
-    require_fresh_sign_in(who);
+        co_return app.pages.error_page(404, reader_of(viewer));
+    require_fresh_sign_in(viewer);
     const auto token = generate_bot_link_token();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     telegram_invitation link;
-    link.user_id = who.user_id;
+    link.user_id = viewer.user_id;
     link.token_hash = base::sha256(token);
     link.ttl = own_link_ttl;
     co_await app.db.transact([&](db::transaction& tx) {
-        link.issued_by = find_session_issuer(tx, who.session_id);
+        link.issued_by = find_session_issuer(tx, viewer.session_id);
         invite_to_telegram(tx, by, link);
     });
     nlohmann::json data;
     data["link"] = bot_deep_link(app, token);
     data["bot"] = app.urls.telegram_bot.get();
     data["opens_at_once"] = opens_at_once;
-    co_return app.pages.render("telegram_link", data, reader_of(who));
+    co_return app.pages.render("telegram_link", data, reader_of(viewer));
 }
 
 } // namespace coursegate::web_gateway

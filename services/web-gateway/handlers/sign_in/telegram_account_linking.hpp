@@ -21,7 +21,7 @@ async::task<http::response> create_telegram_page_route(gateway& app, api_call& c
 // ---- Pages ----
 
 // POST /profile/identities/telegram/bot: a link to open in Telegram; with ?open=1 the page follows it at once
-async::task<http::response> create_bot_link_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> create_bot_link_form(gateway& app, http::request& request, const visitor& viewer);
 
 // Whether there is a bot that links could lead to.
 bool has_bot(const gateway& app);

@@ -41,11 +41,11 @@ std::string base32(const std::string& bytes)
     return out;
 }
 
-std::string group_characters(const std::string& text, char between)
+std::string group_characters(const std::string& text, char separator)
 {
     std::string out;
-    for (std::size_t at = 0; at < text.size(); at += 4)
-        out += (at == 0 ? std::string() : std::string(1, between)) + text.substr(at, 4);
+    for (std::size_t position = 0; position < text.size(); position += 4)
+        out += (position == 0 ? std::string() : std::string(1, separator)) + text.substr(position, 4);
     return out;
 }
 

@@ -33,38 +33,39 @@ std::string named_sse_event(std::string name)
 
 // Events that arrive together are sent as one. The server cancels the wait when the reader has gone.
 async::task<void> send_changes(
-    live_pages& all, http::stream_writer& out, std::shared_ptr<live_pages::page> me)
+    live_pages& all, http::stream_writer& out, std::shared_ptr<live_pages::page> page)
 {
     using stream_cleanup = live_pages::page::close_reason;
-    const bool is_program = me->session_id.is_nil();
-    const auto began = std::chrono::steady_clock::now();
-    bool there = true;
-    while (there && out.is_open()) {
+    const bool is_program = page->session_id.is_nil();
+    const auto started_at = std::chrono::steady_clock::now();
+    bool is_connected = true;
+    while (is_connected && out.is_open()) {
         // The reconnect delay, which also serves as the keep-alive.
         auto bytes = "retry: " + std::to_string(all.reconnect_window().count()) + "\n\n";
-        if (std::exchange(me->has_changes, false)) {
+        if (std::exchange(page->has_changes, false)) {
             bytes += named_sse_event("changed");
-            me->shown_at = std::chrono::steady_clock::now();
+            page->shown_at = std::chrono::steady_clock::now();
         }
-        if (me->closed_by == stream_cleanup::replaced)
+        if (page->closed_by == stream_cleanup::replaced)
             bytes += named_sse_event("replaced");
-        const bool is_last = me->closed_by != stream_cleanup::none ||
-                             (is_program && std::chrono::steady_clock::now() - began >= max_stream_duration);
-        there = co_await out.write(bytes);
+        const bool is_last =
+            page->closed_by != stream_cleanup::none ||
+            (is_program && std::chrono::steady_clock::now() - started_at >= max_stream_duration);
+        is_connected = co_await out.write(bytes);
         if (is_last)
             co_return;
-        if (there)
-            co_await me->wakeup.wait_for(heartbeat);
-        if (me->needs_resync)
-            co_await all.resync(me);
+        if (is_connected)
+            co_await page->wakeup.wait_for(heartbeat);
+        if (page->needs_resync)
+            co_await all.resync(page);
     }
 }
 
 async::task<void> run_change_stream(
-    live_pages& all, http::stream_writer& out, std::shared_ptr<live_pages::page> me, log::logger log)
+    live_pages& all, http::stream_writer& out, std::shared_ptr<live_pages::page> page, log::logger log)
 {
     try {
-        co_await send_changes(all, out, std::move(me));
+        co_await send_changes(all, out, std::move(page));
     }
     catch (const base::dependency_down& e) {
         log.warning(
@@ -74,17 +75,17 @@ async::task<void> run_change_stream(
 
 } // namespace
 
-async::task<http::response> change_stream(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> change_stream(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader query(request);
     const auto age = std::min(query.id("age").value_or(0), max_page_age);
     query.reject_unread_fields();
     auto& all = app.students.live;
-    const auto me = co_await all.subscribe(who.user_id, who.session_id, age);
+    const auto page = co_await all.subscribe(viewer.user_id, viewer.session_id, age);
 
     auto out = sse_response();
-    out.stream = [&all, me, log = request.log](
-                     http::stream_writer& writer) { return run_change_stream(all, writer, me, log); };
+    out.stream = [&all, page, log = request.log](
+                     http::stream_writer& writer) { return run_change_stream(all, writer, page, log); };
     co_return out;
 }
 

@@ -9,6 +9,6 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> change_stream(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> change_stream(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -39,41 +39,41 @@ nlohmann::json next_step_links(
     if (unwatched > 0 && finished.next.has_video())
         out.push_back({{"path", finished.card->lesson.path}, {"label", finished.card->lesson.title},
             {"about",
-                tr.plural(say("{n} video left to watch"), say("{n} videos left to watch"), unwatched)}});
+                tr.plural(msg("{n} video left to watch"), msg("{n} videos left to watch"), unwatched)}});
     for (const auto& course : all.courses)
         if (!course.progress.is_complete())
             out.push_back({{"path", "/dashboard?course=" + std::to_string(course.course_id)},
                 {"label", course.title}, {"about", course.progress.label}});
     if (site::current_school().sells_anything)
         out.push_back({{"path", slices::find_page_by_role(slices::page_role::shop).path},
-            {"label", tr.text(say("Choose your next course"))}, {"about", ""}});
-    out.push_back({{"path", "/dashboard"}, {"label", tr.text(say("Home"))}, {"about", ""}});
+            {"label", tr.text(msg("Choose your next course"))}, {"about", ""}});
+    out.push_back({{"path", "/dashboard"}, {"label", tr.text(msg("Home"))}, {"about", ""}});
     return out;
 }
 
-nlohmann::json completion_json(const gateway& app, const visitor& who, const finished_course& found)
+nlohmann::json completion_json(const gateway& app, const visitor& viewer, const finished_course& found)
 {
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     const auto all = make_dashboard_view(tr, found.view, {});
     const auto& view = *std::ranges::find(all.courses, found.course_id, &course_view::course_id);
     nlohmann::json out{{"course_id", view.course_id}, {"course_title", view.title},
         {"is_finished", view.progress.is_complete()}, {"progress", view.progress.label}};
     if (!view.progress.is_complete())
         return out;
-    const auto blank = who.first_name.empty() || who.last_name.empty() ? "" : " ";
-    out["student"] = who.first_name + blank + who.last_name;
+    const auto blank = viewer.first_name.empty() || viewer.last_name.empty() ? "" : " ";
+    out["student"] = viewer.first_name + blank + viewer.last_name;
     out["lessons"] =
         view.progress.counts_videos
-            ? tr.plural(say("{n} lesson watched"), say("{n} lessons watched"), view.progress.passed)
-            : tr.plural(say("{n} lesson passed"), say("{n} lessons passed"), view.progress.passed);
+            ? tr.plural(msg("{n} lesson watched"), msg("{n} lessons watched"), view.progress.passed)
+            : tr.plural(msg("{n} lesson passed"), msg("{n} lessons passed"), view.progress.passed);
     if (found.last) {
         const auto day = tr.format_day(found.last->at);
-        out["date"] = found.last->is_upper_bound ? tr.text(say("Completed on {date}"), {{"date", day}}) : day;
+        out["date"] = found.last->is_upper_bound ? tr.text(msg("Completed on {date}"), {{"date", day}}) : day;
     }
     // The link leads to a public page. This page has a name on it, and stays the student's own.
     const auto link = app.urls.site + found.link.path;
     out["publish_path"] = found.link.publish_path;
-    const auto news = tr.text(say("I completed the course “{course}”!"), {{"course", view.title}});
+    const auto news = tr.text(msg("I completed the course “{course}”!"), {{"course", view.title}});
     out["shared"] = news + " " + link;
     out["share_link"] = app.urls.telegram_links + "/share/url?url=" + base::percent_encode(link) +
                         "&text=" + base::percent_encode(news);
@@ -83,12 +83,12 @@ nlohmann::json completion_json(const gateway& app, const visitor& who, const fin
     return out;
 }
 
-async::task<nlohmann::json> load_completion_data(gateway& app, http::request& request, const visitor& who)
+async::task<nlohmann::json> load_completion_data(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto course_id = path_id(request, "course_id");
     const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
         finished_course out;
-        out.view = read_student_snapshot(tx, who.user_id);
+        out.view = read_student_snapshot(tx, viewer.user_id);
         const auto& all = out.view.courses;
         const auto stored =
             std::ranges::find_if(all, [&](const auto& c) { return c.course.id == course_id; });
@@ -96,27 +96,28 @@ async::task<nlohmann::json> load_completion_data(gateway& app, http::request& re
             throw request_error(error_kind::not_found, slug::course_not_found,
                 "You do not have access to this course.", "course_id");
         out.course_id = course_id;
-        out.link = find_completion_link(tx, who.user_id, course_id);
+        out.link = find_completion_link(tx, viewer.user_id, course_id);
         if (out.view.student.stepik_user_id)
             out.last = last_pass_of(tx, course_id, *out.view.student.stepik_user_id);
         return out;
     });
-    co_return completion_json(app, who, found);
+    co_return completion_json(app, viewer, found);
 }
 
 } // namespace
 
-async::task<http::response> completion_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> completion_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto data = co_await load_completion_data(app, request, who);
-    co_return app.pages.render("course_completed", data, reader_of(who));
+    const auto data = co_await load_completion_data(app, request, viewer);
+    co_return app.pages.render("course_completed", data, reader_of(viewer));
 }
 
-async::task<http::response> app_completion_fragment(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> app_completion_fragment(
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto data = co_await load_completion_data(app, request, who);
+    const auto data = co_await load_completion_data(app, request, viewer);
     co_return http::response::html(
-        200, app.pages.render_content("course_completed", data, reader_of(who)).body);
+        200, app.pages.render_content("course_completed", data, reader_of(viewer)).body);
 }
 
 } // namespace coursegate::web_gateway

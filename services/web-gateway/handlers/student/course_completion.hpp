@@ -10,7 +10,8 @@ namespace coursegate::web_gateway {
 
 // GET /finished/{course_id}, and its fragment in the Mini App. Before the last lesson is passed, the page says how far
 // the student is. Both throw `request_error` (course_not_found) for a course that is not the student's.
-async::task<http::response> completion_page(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> app_completion_fragment(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> completion_page(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> app_completion_fragment(
+    gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -28,8 +28,8 @@ void write_json_array(json_writer& out, std::string_view name, const std::vector
 {
     out.name(name);
     out.begin_list();
-    for (const auto& one : all)
-        write_one(out, one);
+    for (const auto& item : all)
+        write_one(out, item);
     out.end_list();
 }
 
@@ -113,11 +113,11 @@ std::string dashboard_json(const dashboard_view& all, const std::string& languag
 }
 
 // Staff may have no Stepik account and no course to learn in, so point them to the admin area.
-dashboard_view with_staff_hint(const gateway& app, const visitor& who, dashboard_view out)
+dashboard_view with_staff_hint(const gateway& app, const visitor& viewer, dashboard_view out)
 {
-    if (out.courses.empty() && rights_of(who, right::member).is_staff()) {
-        out.sentence = app.pages.text(who.language, say("You are not enrolled in any courses yet."));
-        out.action = app.pages.text(who.language, say("Manage"));
+    if (out.courses.empty() && rights_of(viewer, right::member).is_staff()) {
+        out.sentence = app.pages.text(viewer.language, msg("You are not enrolled in any courses yet."));
+        out.action = app.pages.text(viewer.language, msg("Manage"));
         out.link = app.urls.site + "/admin";
     }
     return out;
@@ -132,10 +132,10 @@ async::task<dashboard_view> load_dashboard(gateway& app, const base::uuid& user_
         localizer(app.pages.translations(), seen_by, view.now), view, app.urls.link_stepik_url());
 }
 
-async::task<dashboard_view> load_home(gateway& app, const http::request& request, const visitor& who)
+async::task<dashboard_view> load_home(gateway& app, const http::request& request, const visitor& viewer)
 {
-    auto view = co_await app.students.home_reads.load(who.user_id);
-    const auto seen_by = reader_of(who);
+    auto view = co_await app.students.home_reads.load(viewer.user_id);
+    const auto seen_by = reader_of(viewer);
     const localizer tr(app.pages.translations(), seen_by, view.now);
     auto out = make_dashboard_view(tr, view, app.urls.link_stepik_url());
     select_course(out, course_id_of(request));
@@ -148,41 +148,42 @@ async::task<http::response> me_page(gateway&, http::request&, const visitor&)
     co_return http::response::redirect("/dashboard");
 }
 
-async::task<http::response> dashboard_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> dashboard_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(who);
-    const auto dashboard = with_staff_hint(app, who, co_await load_home(app, request, who));
+    const auto seen_by = reader_of(viewer);
+    const auto dashboard = with_staff_hint(app, viewer, co_await load_home(app, request, viewer));
     co_return gzip_if_accepted(request, render_courses(app.pages, dashboard, seen_by));
 }
 
-async::task<http::response> courses_fragment(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> courses_fragment(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(who);
-    const auto dashboard = with_staff_hint(app, who, co_await load_home(app, request, who));
+    const auto seen_by = reader_of(viewer);
+    const auto dashboard = with_staff_hint(app, viewer, co_await load_home(app, request, viewer));
     auto part = http::response::html(200, courses_html(app.pages, "courses", dashboard, seen_by));
     co_return gzip_if_accepted(request, with_etag(request, std::move(part)));
 }
 
-async::task<http::response> own_dashboard_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> own_dashboard_route(gateway& app, http::request& request, const visitor& viewer)
 {
     query_reader(request).reject_unread_fields();
-    const auto seen_by = reader_of(who);
-    const auto dashboard = with_staff_hint(app, who, co_await load_dashboard(app, who.user_id, seen_by));
+    const auto seen_by = reader_of(viewer);
+    const auto dashboard =
+        with_staff_hint(app, viewer, co_await load_dashboard(app, viewer.user_id, seen_by));
     auto text = dashboard_json(dashboard, seen_by.language);
     co_return http::response::text(200, std::move(text), "application/json; charset=utf-8");
 }
 
 // A crash before COMMIT stores nothing, and the student asks again. After COMMIT the request is stored, and
 // the page shows it.
-async::task<http::response> refresh_progress_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> refresh_progress_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto f = submitted_form(request);
     const auto course_id = f.text_if_sent("course") ? std::optional(f.id("course")) : std::nullopt;
     f.reject_unread_fields();
 
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
-        refresh_progress(tx, by, who, course_id);
+        refresh_progress(tx, by, viewer, course_id);
         return true;
     });
     co_return http::response::redirect(

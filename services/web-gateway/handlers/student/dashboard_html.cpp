@@ -19,8 +19,8 @@ public:
     bool is_empty() const override { return all_.empty(); }
     void each(const std::function<void(value)>& write) const override
     {
-        for (const auto& one : all_) {
-            const Fields fields(one);
+        for (const auto& item : all_) {
+            const Fields fields(item);
             write(&fields);
         }
     }
@@ -83,7 +83,7 @@ public:
         if (name == "state_label")
             return std::string_view(view_.state_label);
         if (name == "sentence")
-            return std::string_view(view_.brief.empty() ? view_.sentence : view_.brief);
+            return std::string_view(view_.short_sentence.empty() ? view_.sentence : view_.short_sentence);
         if (name == "action")
             return std::string_view(view_.button.empty() ? view_.action : view_.button);
         if (name == "link")
@@ -217,7 +217,7 @@ public:
         if (name == "cover")
             return std::string_view(view_.cover);
         if (name == "card" && card_ &&
-            view_.next.what != courses::next_action::kind::closed) // `lapse` says that
+            view_.next.type != courses::next_action::kind::closed) // `lapse` says that
             return &*card_;
         if (name == "lapse") // never missing, or the switcher would repeat the selected course's
             return view_.lapse ? std::string_view(view_.lapse->sentence) : std::string_view();

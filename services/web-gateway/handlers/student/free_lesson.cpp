@@ -45,8 +45,8 @@ std::string full_course_link(const free_video& video, const http::request& reque
 
 async::task<http::response> free_lesson_page(gateway& app, http::request& request)
 {
-    const auto who = co_await find_visitor(app, request);
-    const auto seen_by = who ? reader_of(*who) : reader_of(request);
+    const auto viewer = co_await find_viewer(app, request);
+    const auto seen_by = viewer ? reader_of(*viewer) : reader_of(request);
     const auto videos =
         co_await app.db.read_once([&](db::transaction& tx) { return requested_free_videos(tx, request); });
     if (videos.empty())
@@ -61,7 +61,7 @@ async::task<http::response> free_lesson_page(gateway& app, http::request& reques
     data["several"] = videos.size() > 1;
     for (const auto& video : videos) {
         const auto unnamed = videos.size() > 1
-                                 ? tr.text(say("Part {number}"), {{"number", std::to_string(video.part)}})
+                                 ? tr.text(msg("Part {number}"), {{"number", std::to_string(video.part)}})
                                  : video.lesson_title;
         const auto title = video.title.empty() ? unnamed : video.title;
         auto frame = app.urls.player_frame_json(app.urls.player_url(video.boom_media, video.hash), title);

@@ -30,69 +30,70 @@ std::string course_size_text(const texts::localizer& tr, const courses::syllabus
             seconds += part.seconds.value_or(0);
     }
     seconds += 30; // rounds to the nearest minute, as the shop does
-    auto out = tr.plural(say("{n} lesson"), say("{n} lessons"), lessons) + (seconds >= 60 ? " ·" : "");
+    auto out = tr.plural(msg("{n} lesson"), msg("{n} lessons"), lessons) + (seconds >= 60 ? " ·" : "");
     if (const auto hours = seconds / 3600; hours > 0)
-        out += " " + tr.text(say("{n} h"), {{"n", tr.number(hours)}});
+        out += " " + tr.text(msg("{n} h"), {{"n", tr.number(hours)}});
     if (const auto minutes = seconds / 60 % 60; minutes > 0)
-        out += " " + tr.text(say("{n} min"), {{"n", tr.number(minutes)}});
+        out += " " + tr.text(msg("{n} min"), {{"n", tr.number(minutes)}});
     return out;
 }
 
 // Empty if the course has no free lesson.
-std::string first_free_lesson_path(const public_course& listed)
+std::string first_free_lesson_path(const public_course& course)
 {
-    for (const auto& entry : listed.syllabus->lessons)
-        if (std::ranges::count(listed.free_lessons, entry.lesson.id) > 0)
-            return "/free/" + std::to_string(listed.course_id) + "/" + std::to_string(entry.lesson.id);
+    for (const auto& entry : course.syllabus->lessons)
+        if (std::ranges::count(course.free_lessons, entry.lesson.id) > 0)
+            return "/free/" + std::to_string(course.course_id) + "/" + std::to_string(entry.lesson.id);
     return {};
 }
 
 // A cover leads to the visitor's own lessons, else to a free lesson, else to where one buys or joins the course.
 nlohmann::json course_cover_json(
-    const texts::localizer& tr, const http::request& request, const public_course& listed, bool is_own)
+    const texts::localizer& tr, const http::request& request, const public_course& course, bool is_own)
 {
-    nlohmann::json out{{"course_title", listed.title}, {"cover", listed.syllabus->cover},
-        {"size", course_size_text(tr, *listed.syllabus)}};
+    nlohmann::json out{{"course_title", course.title}, {"cover", course.syllabus->cover},
+        {"size", course_size_text(tr, *course.syllabus)}};
     if (is_own)
-        out["path"] = "/dashboard?course=" + std::to_string(listed.course_id);
-    else if (const auto path = first_free_lesson_path(listed); !path.empty())
+        out["path"] = "/dashboard?course=" + std::to_string(course.course_id);
+    else if (const auto path = first_free_lesson_path(course); !path.empty())
         out.update({{"path", with_tracking_source(path, request)}, {"has_free_lesson", true}});
-    else if (!listed.offer_path.empty())
-        out["path"] = with_tracking_source(listed.offer_path, request);
+    else if (!course.offer_path.empty())
+        out["path"] = with_tracking_source(course.offer_path, request);
     else
-        out.update({{"path", courses::stepik_course_link(listed.course_id)}, {"is_on_stepik", true}});
+        out.update({{"path", courses::stepik_course_link(course.course_id)}, {"is_on_stepik", true}});
     return out;
 }
 
-std::set<std::int64_t> own_course_ids(db::transaction& tx, const std::optional<visitor>& who)
+std::set<std::int64_t> own_course_ids(db::transaction& tx, const std::optional<visitor>& viewer)
 {
     std::set<std::int64_t> out;
-    if (const auto facts = who ? courses::load_student_facts(tx, who->user_id, false) : std::nullopt)
+    if (const auto facts = viewer ? courses::load_student_facts(tx, viewer->user_id, false) : std::nullopt)
         for (const auto& own : facts->courses)
             out.insert(own.course.id);
     return out;
 }
 
-// `shelf` is the shop's HTML, in which the card of a whole course has its ID.
-bool is_on_shelf(const public_course& listed, std::string_view shelf)
+// `storefront_html` is the shop's HTML, in which the card of a whole course has its ID.
+bool is_in_storefront(const public_course& course, std::string_view storefront_html)
 {
-    return (!shelf.empty() && listed.is_for_buyers) ||
-           shelf.find("data-course=\"" + std::to_string(listed.course_id) + "\"") != shelf.npos;
+    return (!storefront_html.empty() && course.is_for_buyers) ||
+           storefront_html.find("data-course=\"" + std::to_string(course.course_id) + "\"") !=
+               storefront_html.npos;
 }
 
 // While the database is down, the page goes without the courses and the school's own answers.
-async::task<nlohmann::json> front_page_data(
-    gateway& app, const http::request& request, const std::optional<visitor>& who, std::string_view shelf)
+async::task<nlohmann::json> front_page_data(gateway& app, const http::request& request,
+    const std::optional<visitor>& viewer, std::string_view storefront_html)
 {
-    const auto seen_by = who ? reader_of(*who) : reader_of(request);
+    const auto seen_by = viewer ? reader_of(*viewer) : reader_of(request);
     const texts::localizer tr(app.pages.translations(), seen_by);
     auto body = [&](db::transaction& tx) {
         auto out = faq_data(tx, list_question_courses(tx, {}), faq_on_front_page);
-        const auto own = own_course_ids(tx, who);
+        const auto own = own_course_ids(tx, viewer);
         for (const auto& listed : list_public_courses(tx)) {
             if (listed.offer_path.empty())
                 out["has_stepik_courses"] = true;
-            if (is_on_shelf(listed, shelf) || listed.syllabus->lessons.empty())
+            if (is_in_storefront(listed, storefront_html) || listed.syllabus->lessons.empty())
                 continue;
             out["courses"].push_back(course_cover_json(tr, request, listed, own.contains(listed.course_id)));
             out["has_courses"] = true;
@@ -115,17 +116,17 @@ async::task<nlohmann::json> front_page_data(
 
 async::task<http::response> home_page(gateway& app, http::request& request)
 {
-    const auto who = co_await find_visitor(app, request);
-    const auto data = co_await front_page_data(app, request, who, {});
-    co_return app.pages.render("home", data, who ? reader_of(*who) : reader_of(request));
+    const auto viewer = co_await find_viewer(app, request);
+    const auto data = co_await front_page_data(app, request, viewer, {});
+    co_return app.pages.render("home", data, viewer ? reader_of(*viewer) : reader_of(request));
 }
 
 async::task<http::response> storefront_page(
-    gateway& app, const http::request& request, const std::string& shelf)
+    gateway& app, const http::request& request, const std::string& storefront_html)
 {
     const std::optional<visitor> nobody;
-    auto data = co_await front_page_data(app, request, nobody, shelf);
-    data.update({{"shelf", shelf}, {"blank_player", app.urls.player_frame_json("", "")}});
+    auto data = co_await front_page_data(app, request, nobody, storefront_html);
+    data.update({{"shelf", storefront_html}, {"blank_player", app.urls.player_frame_json("", "")}});
     auto out = app.pages.render("storefront", data, reader_of(request));
     app.urls.allow_player(out);
     co_return out;

@@ -11,6 +11,6 @@ namespace coursegate::web_gateway {
 async::task<http::response> home_page(gateway& app, http::request& request);
 // The same for an anonymous visitor, around the HTML that the shop has supplied.
 async::task<http::response> storefront_page(
-    gateway& app, const http::request& request, const std::string& shelf);
+    gateway& app, const http::request& request, const std::string& storefront_html);
 
 } // namespace coursegate::web_gateway

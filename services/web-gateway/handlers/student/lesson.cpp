@@ -45,7 +45,7 @@ class lesson_page_builder
 public:
     // `student`: the student that a staff member looks at; null: readers see their own lessons.
     lesson_page_builder(const gateway& app, const reader& seen_by, const viewed_student* student = nullptr)
-        : app_(app), reader_(seen_by), student_(student)
+        : app_(app), viewer_(seen_by), student_(student)
     {}
 
     nlohmann::json course_choice_json(std::int64_t lesson_id, const std::vector<found_lesson>& all) const
@@ -55,8 +55,8 @@ public:
         out["courses"] = nlohmann::json::array();
         for (const auto& found : all) {
             out["courses"].push_back({{"course_title", found.trail.course.name()},
-                {"path", path_of_lesson(lesson_id, found.trail.course.id)}, {"state", style_of(found.seen)},
-                {"state_label", text(state_label_of(found.seen))}});
+                {"path", path_of_lesson(lesson_id, found.trail.course.id)}, {"state", style_of(found.state)},
+                {"state_label", text(state_label_of(found.state))}});
         }
         return out;
     }
@@ -74,10 +74,10 @@ public:
         out["lesson_id"] = lesson.id;
         out["title"] = lesson.name();
         out["path"] = path_of_lesson(lesson.id, found.trail.course.id);
-        out["state"] = json_of(found.seen);
-        out["state_label"] = text(state_label_of(found.seen));
+        out["state"] = json_of(found.state);
+        out["state_label"] = text(state_label_of(found.state));
         out["rule"] = json_of(found.trail.rule);
-        out["unlock_not_before"] = json_of(found.trail.current_verdict.not_before);
+        out["unlock_not_before"] = json_of(found.trail.verdict.not_before);
         out["progress"] = progress_json(found.trail);
         out["last_read_at"] =
             json_of(found.trail.enrollment ? found.trail.enrollment->last_read_at : std::nullopt);
@@ -99,11 +99,11 @@ public:
         out["lesson_title"] = lesson.name();
         out["course_title"] = found.trail.course.name();
         out["on_stepik"] = stepik_step_url(lesson.id, {});
-        out["state"] = style_of(found.seen);
+        out["state"] = style_of(found.state);
         out["icon"] = icon_of(found.current_stage);
         out["state_label"] = text(state_label_of(found.current_stage));
         out["from"] = path_of_lesson(lesson.id, found.trail.course.id);
-        out["updating"] = found.seen == display_state::unlocking ? "true" : "false";
+        out["updating"] = found.state == display_state::unlocking ? "true" : "false";
         out["before"] =
             found.before ? adjacent_lesson_json(*found.before, found.trail.course.id) : nlohmann::json();
         out["after"] = found.after ? next_lesson_json(*found.after) : nlohmann::json();
@@ -113,7 +113,7 @@ public:
             std::ranges::any_of(out["parts"], [](const auto& part) { return part.contains("typed_code"); });
         out["is_unwatched"] = has_unwatched_part(found.trail);
         out["is_passed"] = found.trail.progress && found.trail.progress->passed;
-        if (found.seen == display_state::open) {
+        if (found.state == display_state::open) {
             out["about_video"] = video_caption(found.trail);
             if (has_extra_message(found.trail))
                 out["note"] = access_details_json(found);
@@ -124,7 +124,7 @@ public:
                 add_step_progress(found.trail, out["why"]);
             if (out["why"]["to_author"] == true && found.trail.course.contact.empty() &&
                 found.current_stage != stage::no_code)
-                out["why"]["action"] = text(say("Contact the author"));
+                out["why"]["action"] = text(msg("Contact the author"));
         }
         if (student_ != nullptr)
             out["seen_as"] = {{"path", student_->path}, {"email", student_->email}};
@@ -161,20 +161,20 @@ private:
     }
 
     // The button names its action, and a bar shows the student's progress.
-    void add_step_progress(const access_trail& trail, nlohmann::json& why) const
+    void add_step_progress(const access_trail& trail, nlohmann::json& details) const
     {
-        why["action"] = text(say("Solve on Stepik"));
+        details["action"] = text(msg("Solve on Stepik"));
         if (trail.lesson.gradable_steps > 0 && trail.student.stepik_user_id)
-            why["facts"].erase(0); // the sentence already says this
+            details["facts"].erase(0); // the sentence already says this
         if (trail.progress && trail.progress->steps_passed > 0)
-            why["solved"] = {
+            details["solved"] = {
                 {"passed", trail.progress->steps_passed}, {"total", trail.progress->steps_total}};
     }
 
     nlohmann::json next_lesson_json(const following_lesson& next) const
     {
         auto out = adjacent_lesson_json(next.trail.lesson, next.trail.course.id);
-        out["state"] = style_of(next.seen);
+        out["state"] = style_of(next.state);
         out["icon"] = icon_of(next.current_stage);
         out["state_label"] = text(state_label_of(next.current_stage));
         const bool is_to_solve = next.current_stage == stage::steps_missing;
@@ -182,9 +182,9 @@ private:
         if (is_to_solve && next.trail.progress)
             out["solved"] = {
                 {"passed", next.trail.progress->steps_passed}, {"total", next.trail.progress->steps_total}};
-        const auto video = courses::make_video_view(next.trail, next.seen == display_state::open);
+        const auto video = courses::make_video_view(next.trail, next.state == display_state::open);
         out["poster"] = video.poster;
-        if (next.seen == display_state::open && !next.trail.media.empty() && student_ == nullptr)
+        if (next.state == display_state::open && !next.trail.media.empty() && student_ == nullptr)
             out["to_play"] = {{"next_id", next.trail.lesson.id}, {"next_part", video.part}};
         if (is_to_solve)
             out["to_solve"] =
@@ -202,27 +202,28 @@ private:
             if (watchable_part(found.trail, video.part) == nullptr ||
                 courses::is_unavailable(found.trail, video))
                 continue;
-            nlohmann::json one;
-            one["part"] = video.part;
-            one["several"] = found.trail.media.size() > 1;
-            one["part_title"] = title_of_part(make_localizer(), found.trail, video);
-            one["poster"] = video.poster;
+            nlohmann::json item;
+            item["part"] = video.part;
+            item["several"] = found.trail.media.size() > 1;
+            item["part_title"] = title_of_part(make_localizer(), found.trail, video);
+            item["poster"] = video.poster;
             if (const auto position = resume_position(found.trail, video.part); position > 0) {
-                one["position"] = courses::format_video_time(position);
-                one["elapsed"] = position;
+                item["position"] = courses::format_video_time(position);
+                item["elapsed"] = position;
                 if (video.seconds > 0)
-                    one["seconds"] = *video.seconds;
+                    item["seconds"] = *video.seconds;
             }
-            one["is_next"] = video.part == part_to_resume;
-            one["has_link"] = waiting && waiting->part == video.part;
-            one["frame"] = earned_frame_json(app_, one["part_title"], one["has_link"] ? &*waiting : nullptr);
+            item["is_next"] = video.part == part_to_resume;
+            item["has_link"] = waiting && waiting->part == video.part;
+            item["frame"] =
+                earned_frame_json(app_, item["part_title"], item["has_link"] ? &*waiting : nullptr);
             if (const auto code = codes.find(video.part);
                 code != codes.end() && code->second.expose() != last)
             {
                 last = code->second.expose();
-                one["typed_code"] = input::format_access_code(last);
+                item["typed_code"] = input::format_access_code(last);
             }
-            out.push_back(std::move(one));
+            out.push_back(std::move(item));
         }
         if (!out.empty() &&
             std::ranges::none_of(out, [](const auto& part) { return part["is_next"] == true; }))
@@ -230,7 +231,7 @@ private:
         return out;
     }
 
-    texts::localizer make_localizer() const { return texts::localizer(app_.pages.translations(), reader_); }
+    texts::localizer make_localizer() const { return texts::localizer(app_.pages.translations(), viewer_); }
 
     access_explanation status_message(const found_lesson& found) const
     {
@@ -246,7 +247,7 @@ private:
         const auto staff_page = status_message(found);
         nlohmann::json out;
         out["sentence"] = staff_page.sentence;
-        out["action"] = found.follows ? std::string() : staff_page.action;
+        out["action"] = found.unlocks_with_previous ? std::string() : staff_page.action;
         out["link"] = staff_page.link.value_or("");
         // Hide the link from staff: that page links the Stepik account of anyone who opens it.
         if (staff_page.link == courses::connect_stepik_path)
@@ -255,15 +256,15 @@ private:
                                                     found.trail.lesson.id);
         out["to_author"] = staff_page.to_author;
         auto& facts = out["facts"] = nlohmann::json::array();
-        const auto fact = [&](std::string_view what, std::string is) {
-            nlohmann::json one;
-            one["label"] = text(what);
-            one["value"] = std::move(is);
-            facts.push_back(std::move(one));
+        const auto fact = [&](std::string_view label, std::string is) {
+            nlohmann::json item;
+            item["label"] = text(label);
+            item["value"] = std::move(is);
+            facts.push_back(std::move(item));
         };
         if (found.trail.lesson.gradable_steps > 0 && found.trail.student.stepik_user_id)
-            fact(say("Tasks solved on Stepik"),
-                text(say("{passed} of {total}"),
+            fact(msg("Tasks solved on Stepik"),
+                text(msg("{passed} of {total}"),
                     {{"passed",
                          std::to_string(found.trail.progress ? found.trail.progress->steps_passed : 0)},
                         {"total",
@@ -275,26 +276,26 @@ private:
             found.current_stage == stage::revoked || found.current_stage == stage::course_closed ||
             found.current_stage == stage::access_ended;
         if (!ignores_progress && found.trail.enrollment && found.trail.enrollment->last_read_at)
-            fact(say("Progress synced from Stepik"),
-                app_.pages.time_ago(*found.trail.enrollment->last_read_at, found.trail.now, reader_));
+            fact(msg("Progress synced from Stepik"),
+                app_.pages.time_ago(*found.trail.enrollment->last_read_at, found.trail.now, viewer_));
         std::optional<base::time_point> asked;
         for (const auto& grant : found.trail.grants)
             if (grant.requested_at && (!asked || *grant.requested_at > *asked))
                 asked = grant.requested_at;
         // A lesson that was once open and is now closed also has a request time, which says nothing about
         // today.
-        if (asked && (found.seen != display_state::locked || found.current_stage == stage::needs_author))
-            fact(say("Video access requested"), app_.pages.time_ago(*asked, found.trail.now, reader_));
+        if (asked && (found.state != display_state::locked || found.current_stage == stage::needs_author))
+            fact(msg("Video access requested"), app_.pages.time_ago(*asked, found.trail.now, viewer_));
         return out;
     }
 
     std::string text(std::string_view msgid, const values& args = {}) const
     {
-        return app_.pages.text(reader_.language, msgid, args);
+        return app_.pages.text(viewer_.language, msgid, args);
     }
 
     const gateway& app_;
-    const reader& reader_;
+    const reader& viewer_;
     const viewed_student* student_;
 };
 
@@ -313,7 +314,7 @@ struct requested_lesson
 // A locked lesson hides its description, which may link to paid materials.
 std::string visible_description(db::transaction& tx, const found_lesson& found)
 {
-    return found.seen == display_state::open
+    return found.state == display_state::open
                ? load_lesson_description(tx, found.trail.course.id, found.trail.lesson.id)
                : "";
 }
@@ -324,17 +325,17 @@ std::string refresh_status_text(
 {
     for (const auto& enrolled_course : view.courses) {
         if (enrolled_course.course.id != found.trail.course.id || !enrolled_course.last_check ||
-            found.seen != display_state::locked)
+            found.state != display_state::locked)
             continue;
         const auto& check = enrolled_course.last_check->state;
         if (!check.finished_at)
-            return tr.text(say("Checking your progress on Stepik…"));
+            return tr.text(msg("Checking your progress on Stepik…"));
         const bool was_read_since =
             enrolled_course.enrollment && enrolled_course.enrollment->last_read_at > check.finished_at;
         if (check.outcome == "failed" &&
             (found.current_stage == stage::steps_missing || is_blocked_by_tasks(found.current_stage)) &&
             !was_read_since)
-            return tr.text(say("Stepik did not respond. Try again in a minute."));
+            return tr.text(msg("Stepik did not respond. Try again in a minute."));
     }
     return {};
 }
@@ -347,88 +348,90 @@ bool may_be_queued(const found_lesson& found)
 }
 
 // Unlocked videos play in order. If the following lesson has nothing to play, the next action further on replaces it.
-found_lesson with_up_next(const student_snapshot& view, found_lesson here)
+found_lesson with_up_next(const student_snapshot& view, found_lesson current)
 {
-    if (here.seen != display_state::open || !here.after || here.after->seen != display_state::locked)
-        return here;
+    if (current.state != display_state::open || !current.after ||
+        current.after->state != display_state::locked)
+        return current;
     const auto& own = *std::ranges::find_if(
-        view.courses, [&](const auto& c) { return c.course.id == here.trail.course.id; });
+        view.courses, [&](const auto& c) { return c.course.id == current.trail.course.id; });
     const auto& positions = own.syllabus->index_by_lesson;
     const auto next = courses::choose_next_action(view, own, [&](const visible_lesson& lesson) {
-        return positions.at(lesson.trail.lesson.id) > positions.at(here.trail.lesson.id);
+        return positions.at(lesson.trail.lesson.id) > positions.at(current.trail.lesson.id);
     });
-    if (next.lesson_id != here.after->trail.lesson.id)
+    if (next.lesson_id != current.after->trail.lesson.id)
         if (const auto found = find_lesson(view, own, next.lesson_id))
-            here.after = {found->trail, found->current_stage, found->seen};
-    return here;
+            current.after = {found->trail, found->current_stage, found->state};
+    return current;
 }
 
 // The page's data, for a lesson that is in one course.
-nlohmann::json lesson_page_json(const gateway& app, const reader& seen_by, const requested_lesson& seen,
+nlohmann::json lesson_page_json(const gateway& app, const reader& seen_by, const requested_lesson& requested,
     const std::optional<play_link>& waiting, const viewed_student* student = nullptr)
 {
-    const auto found = with_up_next(seen.view, seen.in_courses.front());
+    const auto found = with_up_next(requested.view, requested.in_courses.front());
     const texts::localizer tr(app.pages.translations(), seen_by);
-    auto out = lesson_page_builder(app, seen_by, student).page_json(found, waiting, seen.codes);
-    out.update(lesson_list_json(tr, seen.view, found.trail, student));
-    out["homework"] = homework_json(tr, seen.homework, found.trail.lesson.id);
-    out["description_html"] = markdown_to_html(seen.description, 2);
-    out["is_free"] = seen.is_free;
-    out["check_notification"] = refresh_status_text(tr, seen.view, found);
+    auto out = lesson_page_builder(app, seen_by, student).page_json(found, waiting, requested.codes);
+    out.update(lesson_list_json(tr, requested.view, found.trail, student));
+    out["homework"] = homework_json(tr, requested.homework, found.trail.lesson.id);
+    out["description_html"] = markdown_to_html(requested.description, 2);
+    out["is_free"] = requested.is_free;
+    out["check_notification"] = refresh_status_text(tr, requested.view, found);
     return out;
 }
 
-async::task<requested_lesson> load_requested_lesson(gateway& app, http::request& request, const visitor& who)
+async::task<requested_lesson> load_requested_lesson(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto lesson_id = lesson_id_of(request);
     const auto course_id = course_id_of(request);
-    auto seen = co_await app.db.snapshot([&](db::transaction& tx) {
+    auto requested = co_await app.db.snapshot([&](db::transaction& tx) {
         requested_lesson out;
-        out.view = read_student_snapshot(tx, who.user_id);
+        out.view = read_student_snapshot(tx, viewer.user_id);
         out.in_courses = require_lesson_matches(out.view, lesson_id, course_id);
         if (out.in_courses.size() == 1) {
             const auto& found = out.in_courses.front();
             const auto shown_id = found.trail.lesson.id;
-            out.unused_link = find_unused_play_link(tx, who.session_id, found.trail.course.id, shown_id);
-            out.codes = load_boomstream_codes(tx, app.keys, who.user_id, found.trail);
-            out.is_free = found.seen != display_state::open &&
+            out.unused_link = find_unused_play_link(tx, viewer.session_id, found.trail.course.id, shown_id);
+            out.codes = load_boomstream_codes(tx, app.keys, viewer.user_id, found.trail);
+            out.is_free = found.state != display_state::open &&
                           !free_videos_of(tx, found.trail.course.id, shown_id).empty();
             out.description = out.is_free ? load_lesson_description(tx, found.trail.course.id, shown_id)
                                           : visible_description(tx, found);
-            out.homework = homework_of(tx, who.user_id, found.trail.course.id, shown_id);
+            out.homework = homework_of(tx, viewer.user_id, found.trail.course.id, shown_id);
         }
         return out;
     });
-    const auto& here = seen.in_courses.front();
+    const auto& here = requested.in_courses.front();
     if (may_be_queued(here)) {
-        const auto by = who.as_actor(request);
+        const auto by = viewer.as_actor(request);
         co_await app.db.transact([&](db::transaction& tx) {
-            prioritize_lesson(tx, by, who.user_id, here.trail.course.id, here.trail.lesson.id);
+            prioritize_lesson(tx, by, viewer.user_id, here.trail.course.id, here.trail.lesson.id);
         });
     }
-    co_return seen;
+    co_return requested;
 }
 
 // The page for staff who open the link of a student's lesson and do not have that lesson themselves. Nothing
 // in any other case.
 std::optional<nlohmann::json> staff_fallback_json(
-    db::transaction& tx, const visitor& who, std::int64_t lesson_id, std::optional<std::int64_t> course_id)
+    db::transaction& tx, const visitor& viewer, std::int64_t lesson_id, std::optional<std::int64_t> course_id)
 {
-    const auto is_meant = [&](std::int64_t id) { return !course_id || id == *course_id; };
-    for (const auto& c : read_student_snapshot(tx, who.user_id).courses)
-        if (is_meant(c.course.id) && c.syllabus->index_by_lesson.contains(lesson_id))
+    const auto is_requested_course = [&](std::int64_t id) { return !course_id || id == *course_id; };
+    for (const auto& c : read_student_snapshot(tx, viewer.user_id).courses)
+        if (is_requested_course(c.course.id) && c.syllabus->index_by_lesson.contains(lesson_id))
             return std::nullopt;
-    const auto may = rights_of(who, right::member);
+    const auto may = rights_of(viewer, right::member);
     for (const auto id : courses_with_lesson(tx, lesson_id)) {
-        if (!is_meant(id) || !may.can_view(id))
+        if (!is_requested_course(id) || !may.can_view(id))
             continue;
         nlohmann::json out;
         out["course_title"] = require_course(tx, id, "course").name();
         out["course_path"] = path_of_course(id);
         out["lesson_id"] = lesson_id;
-        out["may_preview"] = rights_of(who, right::course).can_edit(id);
-        out["is_author"] = who.authors_of.contains(id);
-        out["sees_students"] = rights_of(who, right::students).can_view(id);
+        out["may_preview"] = rights_of(viewer, right::course).can_edit(id);
+        out["is_author"] = viewer.authors_of.contains(id);
+        out["sees_students"] = rights_of(viewer, right::students).can_view(id);
         for (const auto& l : load_course_lessons(tx, id))
             if (l.id == lesson_id)
                 out["lesson_title"] = l.name();
@@ -437,10 +440,10 @@ std::optional<nlohmann::json> staff_fallback_json(
     return std::nullopt;
 }
 
-async::task<http::response> own_lesson_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> own_lesson_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(who);
-    const auto seen = co_await load_requested_lesson(app, request, who);
+    const auto seen_by = reader_of(viewer);
+    const auto seen = co_await load_requested_lesson(app, request, viewer);
     const lesson_page_builder builder(app, seen_by);
     if (seen.in_courses.size() > 1)
         co_return app.pages.render(
@@ -452,12 +455,12 @@ async::task<http::response> own_lesson_page(gateway& app, http::request& request
 
 // The page of the lesson's link says how to join its course, or waits until Stepik says whether the student is in it.
 async::task<http::response> unknown_lesson_page(
-    gateway& app, const http::request& request, const visitor& who)
+    gateway& app, const http::request& request, const visitor& viewer)
 {
     const auto lesson_id = lesson_id_of(request);
     const auto named = course_id_of(request);
     co_return http::response::redirect(co_await app.db.snapshot([&](db::transaction& tx) -> std::string {
-        const auto view = read_student_snapshot(tx, who.user_id);
+        const auto view = read_student_snapshot(tx, viewer.user_id);
         auto candidates = courses_with_lesson(tx, lesson_id);
         std::ranges::stable_partition(
             candidates, [&](std::int64_t id) { return view.student.is_unchecked(id); });
@@ -473,41 +476,42 @@ async::task<http::response> unknown_lesson_page(
 
 } // namespace
 
-async::task<http::response> lesson_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> lesson_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(who);
-    if (rights_of(who, right::member).is_staff()) {
+    const auto seen_by = reader_of(viewer);
+    if (rights_of(viewer, right::member).is_staff()) {
         const auto lesson_id = lesson_id_of(request);
         const auto course_id = course_id_of(request);
         const auto staff_page = co_await app.db.snapshot(
-            [&](db::transaction& tx) { return staff_fallback_json(tx, who, lesson_id, course_id); });
+            [&](db::transaction& tx) { return staff_fallback_json(tx, viewer, lesson_id, course_id); });
         if (staff_page)
             co_return app.pages.render("lesson_for_staff", *staff_page, seen_by);
     }
     try {
-        co_return co_await own_lesson_page(app, request, who);
+        co_return co_await own_lesson_page(app, request, viewer);
     }
     catch (const request_error& error) {
         if (error.kind() != error_kind::not_found)
             throw;
     }
-    co_return co_await unknown_lesson_page(app, request, who);
+    co_return co_await unknown_lesson_page(app, request, viewer);
 }
 
 // The view is audited, as in view_as_student_page. It is still a plain link, like every lesson, because the
 // audit row is its only effect.
-async::task<http::response> lesson_as_student_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> lesson_as_student_page(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     const auto course_id = path_id(request, "course_id");
     const auto lesson_id = path_id(request, "lesson_id");
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto target = audit_user_name(id);
     student_record found;
     const auto lessons = co_await app.db.transact([&](db::transaction& tx) {
-        found = require_student(tx, scope_of(staff_member_of(who)), id);
+        found = require_student(tx, scope_of(staff_member_of(viewer)), id);
         requested_lesson out;
-        out.view = load_scoped_student_view(tx, rights_of(who), id);
+        out.view = load_scoped_student_view(tx, rights_of(viewer), id);
         out.in_courses = require_lesson_matches(out.view, lesson_id, course_id);
         out.description = visible_description(tx, out.in_courses.front());
         write_audit(tx, by, "user.impersonate",
@@ -515,7 +519,7 @@ async::task<http::response> lesson_as_student_page(gateway& app, http::request& 
             nullptr);
         return out;
     });
-    auto seen_by = reader_of(who);
+    auto seen_by = reader_of(viewer);
     seen_by.language = found.user.locale;
     const viewed_student student{student_page_path(id), name_or_email("", found.user.email)};
     co_return app.pages.render(
@@ -523,15 +527,15 @@ async::task<http::response> lesson_as_student_page(gateway& app, http::request& 
 }
 
 async::task<nlohmann::json> lesson_data(
-    gateway& app, http::request& request, const visitor& who, const reader& seen_by)
+    gateway& app, http::request& request, const visitor& viewer, const reader& seen_by)
 {
-    const auto seen = co_await load_requested_lesson(app, request, who);
+    const auto seen = co_await load_requested_lesson(app, request, viewer);
     const lesson_page_builder builder(app, seen_by);
     co_return seen.in_courses.size() > 1 ? builder.course_choice_json(lesson_id_of(request), seen.in_courses)
                                          : lesson_page_json(app, seen_by, seen, std::nullopt);
 }
 
-async::task<http::response> own_lesson_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> own_lesson_route(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto lesson_id = path_id(request, "id");
     query_reader query(request);
@@ -539,7 +543,7 @@ async::task<http::response> own_lesson_route(gateway& app, http::request& reques
     query.reject_unread_fields();
     std::string description;
     const auto found = co_await app.db.snapshot([&](db::transaction& tx) {
-        auto out = require_lesson_matches(read_student_snapshot(tx, who.user_id), lesson_id, course_id);
+        auto out = require_lesson_matches(read_student_snapshot(tx, viewer.user_id), lesson_id, course_id);
         auto& t = out.front().trail;
         if (out.size() == 1 && t.enrollment && t.student.stepik_user_id) // with every step that is missing
             t.progress = progress_of(tx, t.course.id, *t.student.stepik_user_id, t.lesson.id);
@@ -552,7 +556,7 @@ async::task<http::response> own_lesson_route(gateway& app, http::request& reques
             courses.push_back(p.trail.course.id);
         throw ambiguous_course_error(courses);
     }
-    const auto seen_by = reader_of(who);
+    const auto seen_by = reader_of(viewer);
     const lesson_page_builder builder(app, seen_by);
     auto out = builder.api_json(found.front());
     out["description"] = description;

@@ -43,34 +43,35 @@ std::optional<found_lesson> linked_lesson(
     return std::nullopt;
 }
 
-bool is_over(const found_lesson& lesson)
+bool has_course_ended(const found_lesson& lesson)
 {
     return lesson.trail.course.archived_at || lesson.current_stage == stage::access_ended ||
            lesson.current_stage == stage::course_closed;
 }
 
 // A student who repeats the course works in their newest cohort, unless they have passed the lesson in the old one.
-bool is_newer_cohort(const lesson_copy& copy, const found_lesson& there, const found_lesson& own)
+bool is_newer_cohort(const lesson_copy& copy, const found_lesson& in_copy, const found_lesson& own_lesson)
 {
-    return copy.is_newer && !is_over(there) && there.current_stage != stage::not_enrolled &&
-           there.current_stage != stage::not_in_course && own.seen == display_state::locked &&
-           !(own.trail.progress && own.trail.progress->passed);
+    return copy.is_newer && !has_course_ended(in_copy) && in_copy.current_stage != stage::not_enrolled &&
+           in_copy.current_stage != stage::not_in_course && own_lesson.state == display_state::locked &&
+           !(own_lesson.trail.progress && own_lesson.trail.progress->passed);
 }
 
 // A copy on Stepik keeps the links of the original. Returns the copy of the lesson that suits the student better than
-// `own`: one that is unlocked, or else one in their newest course where it still can be.
-std::optional<lesson_copy> better_copy(const student_snapshot& view, const std::optional<found_lesson>& own,
-    const std::vector<lesson_copy>& copies)
+// `own_lesson`: one that is unlocked, or else one in their newest course where it still can be.
+std::optional<lesson_copy> find_preferred_copy(const student_snapshot& view,
+    const std::optional<found_lesson>& own_lesson, const std::vector<lesson_copy>& copies)
 {
     std::optional<lesson_copy> out;
     for (const auto& copy : copies)
         for (const auto& c : view.courses) {
             const auto found =
                 c.course.id == copy.course_id ? find_lesson(view, c, copy.lesson_id) : std::nullopt;
-            if (found && found->seen == display_state::open)
+            if (found && found->state == display_state::open)
                 return copy;
             if (found && !out &&
-                (!own || (copy.is_running && (is_over(*own) || is_newer_cohort(copy, *found, *own)))))
+                (!own_lesson || (copy.is_running && (has_course_ended(*own_lesson) ||
+                                                        is_newer_cohort(copy, *found, *own_lesson)))))
                 out = copy;
         }
     return out;
@@ -120,23 +121,23 @@ std::string with_return_to_lesson(const std::string& page, std::int64_t course_i
 
 // A crash before COMMIT requests nothing, and a reload or regular polling reads the student. After COMMIT the
 // request is in the outbox. A second reading finds no new pass.
-async::task<http::response> lesson_link_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> lesson_link_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const lesson_copy linked{path_id(request, "course_id"), path_id(request, "lesson_id")};
     const bool is_click = request.method == "GET" && !request.query.get("update");
-    const bool is_staff = rights_of(who, right::member).can_view(linked.course_id);
-    const auto by = who.as_actor(request);
+    const bool is_staff = rights_of(viewer, right::member).can_view(linked.course_id);
+    const auto by = viewer.as_actor(request);
     const auto target = co_await app.db.transact([&](db::transaction& tx) -> link_target {
-        const auto view = read_student_snapshot(tx, who.user_id);
+        const auto view = read_student_snapshot(tx, viewer.user_id);
         auto course_id = linked.course_id;
         auto lesson_id = linked.lesson_id;
-        auto own = linked_lesson(tx, view, course_id, lesson_id);
-        if (!is_staff && (!own || own->seen != display_state::open)) {
+        auto own_lesson = linked_lesson(tx, view, course_id, lesson_id);
+        if (!is_staff && (!own_lesson || own_lesson->state != display_state::open)) {
             const auto copies = list_lesson_copies(tx, course_id, lesson_id);
             const auto newest = std::ranges::find(copies, true, &lesson_copy::is_running);
-            auto copy = better_copy(view, own, copies);
+            auto copy = find_preferred_copy(view, own_lesson, copies);
             if (!copy && newest != copies.end()) {
-                if (!own && newest->replaces_archived)
+                if (!own_lesson && newest->replaces_archived)
                     copy = *newest;
                 else if (is_click && !view.student.must_connect_for(newest->course_id))
                     request_limited_refresh(
@@ -144,20 +145,22 @@ async::task<http::response> lesson_link_page(gateway& app, http::request& reques
             }
             if (copy) {
                 // The click may come from the original, where they have just passed the lesson.
-                if (is_click && own && !is_over(*own) && !view.student.must_connect_for(course_id))
+                if (is_click && own_lesson && !has_course_ended(*own_lesson) &&
+                    !view.student.must_connect_for(course_id))
                     request_limited_refresh(tx, by, view.student, course_id);
                 course_id = copy->course_id;
                 lesson_id = copy->lesson_id;
-                own = linked_lesson(tx, view, course_id, lesson_id);
+                own_lesson = linked_lesson(tx, view, course_id, lesson_id);
             }
         }
         const bool must_connect = view.student.must_connect_for(course_id);
-        if (is_click && !must_connect && (!own || own->seen != display_state::open))
+        if (is_click && !must_connect && (!own_lesson || own_lesson->state != display_state::open))
             request_limited_refresh(tx, by, view.student, course_id);
-        if (is_click && own && !is_staff)
+        if (is_click && own_lesson && !is_staff)
             record_lesson_link_use(tx, course_id);
-        if (own)
-            return {path_of_lesson(own->trail.lesson.id, course_id) + anchor_of_next_part(*own)};
+        if (own_lesson)
+            return {
+                path_of_lesson(own_lesson->trail.lesson.id, course_id) + anchor_of_next_part(*own_lesson)};
         if (is_staff)
             return {path_of_lesson(lesson_id, course_id)};
         if (must_connect)
@@ -166,7 +169,7 @@ async::task<http::response> lesson_link_page(gateway& app, http::request& reques
     });
     if (!target.redirect.empty())
         co_return http::response::redirect(target.redirect);
-    co_return app.pages.render("join_course", target.how_to_join, reader_of(who));
+    co_return app.pages.render("join_course", target.how_to_join, reader_of(viewer));
 }
 
 } // namespace coursegate::web_gateway

@@ -14,6 +14,6 @@ std::string with_return_to_lesson(const std::string& page, std::int64_t course_i
 // GET /go/{course_id}/{lesson_id}: requests the student's results, and redirects to the lesson. A visitor who is not
 // in the course is told how to join it; that page updates itself with ?update=1, which requests nothing. Throws
 // `request_error` (lesson_not_found) if the course has no such lesson.
-async::task<http::response> lesson_link_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> lesson_link_page(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -20,8 +20,8 @@ std::int64_t parse_id_or_not_found(std::string_view text)
 {
     std::int64_t out = 0;
     const auto* end = text.data() + text.size();
-    const auto [at, ec] = std::from_chars(text.data(), end, out);
-    if (ec != std::errc() || at != end || out <= 0)
+    const auto [parsed_end, ec] = std::from_chars(text.data(), end, out);
+    if (ec != std::errc() || parsed_end != end || out <= 0)
         throw lesson_not_found_error();
     return out;
 }
@@ -35,13 +35,13 @@ std::optional<found_lesson> find_lesson(
     std::optional<lesson> last;
     const auto evaluate = [&](const visible_lesson& lesson) {
         if (out && !out->after)
-            out->after = {lesson.trail, lesson.at, lesson.seen};
+            out->after = {lesson.trail, lesson.stage, lesson.state};
         if (!out && lesson.trail.lesson.id == lesson_id) {
             out.emplace();
             out->trail = lesson.trail;
-            out->current_stage = lesson.at;
-            out->seen = lesson.seen;
-            out->follows = lesson.follows;
+            out->current_stage = lesson.stage;
+            out->state = lesson.state;
+            out->unlocks_with_previous = lesson.unlocks_with_previous;
             out->before = last;
         }
         last = lesson.trail.lesson;

@@ -18,15 +18,15 @@ struct following_lesson
 {
     access_trail trail;
     stage current_stage = stage::being_decided;
-    display_state seen = display_state::locked;
+    display_state state = display_state::locked;
 };
 
 struct found_lesson
 {
     access_trail trail;
     stage current_stage = stage::being_decided;
-    display_state seen = display_state::locked;
-    bool follows = false; // as courses::visible_lesson has it
+    display_state state = display_state::locked;
+    bool unlocks_with_previous = false; // as courses::visible_lesson has it
     std::optional<lesson> before{};
     std::optional<following_lesson> after{};
 };

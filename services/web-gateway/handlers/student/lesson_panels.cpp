@@ -18,15 +18,15 @@ std::string_view submission_state_label(task_state state)
 {
     switch (state) {
     case task_state::done:
-        return say("done");
+        return msg("done");
     case task_state::leased:
-        return say("in review");
+        return msg("in review");
     case task_state::failed:
-        return say("review delayed");
+        return msg("review delayed");
     case task_state::waiting:
         break;
     }
-    return say("awaiting review");
+    return msg("awaiting review");
 }
 
 } // namespace
@@ -40,7 +40,7 @@ nlohmann::json lesson_list_item(
         {"path", student != nullptr ? lesson_path(*student, lesson.course_id, lesson.lesson_id)
                                     : path_of_lesson(lesson.lesson_id, lesson.course_id)},
         {"state", style_of(lesson.state)}, {"icon", is_watched ? std::string_view("eye") : lesson.icon},
-        {"state_label", is_watched ? tr.text(say("watched")) : lesson.state_label}, {"is_open", is_open},
+        {"state_label", is_watched ? tr.text(msg("watched")) : lesson.state_label}, {"is_open", is_open},
         {"is_watched", is_watched}, {"is_done", lesson.is_done}, {"is_here", is_here},
         {"task_count", lesson.task_count}, {"unlock_day", lesson.unlock_day},
         {"length", is_open && lesson.video.seconds > 0 ? courses::format_video_time(lesson.video.seconds)
@@ -48,10 +48,10 @@ nlohmann::json lesson_list_item(
 }
 
 nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapshot& snapshot,
-    const access_trail& here, const viewed_student* student)
+    const access_trail& current, const viewed_student* student)
 {
-    const auto course =
-        std::ranges::find_if(snapshot.courses, [&](const auto& c) { return c.course.id == here.course.id; });
+    const auto course = std::ranges::find_if(
+        snapshot.courses, [&](const auto& c) { return c.course.id == current.course.id; });
     const auto view = courses::make_course_view(tr, snapshot, *course);
     nlohmann::json out;
     out["finished_path"] = view.progress.is_complete() && student == nullptr
@@ -59,16 +59,16 @@ nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapsh
                                : std::string();
     out["modules"] = nlohmann::json::array();
     for (const auto& section : view.modules) {
-        nlohmann::json one{{"module_id", section.module_id}, {"title", section.title},
+        nlohmann::json item{{"module_id", section.module_id}, {"title", section.title},
             {"count", section.progress.count}, {"is_counted", section.progress.passable > 0},
-            {"unfolded", section.module_id == here.lesson.module_id}};
+            {"unfolded", section.module_id == current.lesson.module_id}};
         for (const auto& lesson : section.lessons) {
-            one["lessons"].push_back(
-                lesson_list_item(tr, lesson, lesson.lesson_id == here.lesson.id, student));
-            if (lesson.lesson_id == here.lesson.id && lesson.number > 0)
+            item["lessons"].push_back(
+                lesson_list_item(tr, lesson, lesson.lesson_id == current.lesson.id, student));
+            if (lesson.lesson_id == current.lesson.id && lesson.number > 0)
                 out["lesson_number"] = lesson.number;
         }
-        out["modules"].push_back(std::move(one));
+        out["modules"].push_back(std::move(item));
     }
     return out;
 }

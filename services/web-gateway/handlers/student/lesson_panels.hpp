@@ -18,10 +18,10 @@ struct viewed_student;
 nlohmann::json lesson_list_item(const texts::localizer& tr, const courses::lesson_view& lesson,
     bool is_here = false, const viewed_student* student = nullptr);
 
-// The data of lesson_list_json.part.html: {modules, finished_path}. `here` is a lesson of one of the courses of `snapshot`.
+// The data of lesson_list_json.part.html: {modules, finished_path}. `current` is a lesson of one of the courses of `snapshot`.
 // `student`: the student that a staff member looks at; null: readers see their own lessons.
 nlohmann::json lesson_list_json(const texts::localizer& tr, const student_snapshot& snapshot,
-    const access_trail& here, const viewed_student* student = nullptr);
+    const access_trail& current, const viewed_student* student = nullptr);
 
 // The data of homework.part.html; null if the student has sent nothing and can send nothing.
 nlohmann::json homework_json(

@@ -10,11 +10,11 @@
 
 namespace coursegate::web_gateway {
 
-async::task<http::response> lesson_search_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> lesson_search_page(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto query = validate_form_line(request.query.get("q").value_or(""), "q", 100);
-    const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_dashboard(app, who.user_id, seen_by);
+    const auto seen_by = reader_of(viewer);
+    const auto dashboard = co_await load_dashboard(app, viewer.user_id, seen_by);
     const texts::localizer tr(app.pages.translations(), seen_by);
     nlohmann::json data{{"search_query", query}};
     for (const auto& course : dashboard.courses)

@@ -41,12 +41,12 @@ nlohmann::json library_data(
 
 } // namespace
 
-async::task<http::response> library_page(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> library_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_dashboard(app, who.user_id, seen_by);
-    auto items =
-        co_await app.db.read_once([&](db::transaction& tx) { return load_library_items(tx, who.user_id); });
+    const auto seen_by = reader_of(viewer);
+    const auto dashboard = co_await load_dashboard(app, viewer.user_id, seen_by);
+    auto items = co_await app.db.read_once(
+        [&](db::transaction& tx) { return load_library_items(tx, viewer.user_id); });
     const auto data = library_data(localizer(app.pages.translations(), seen_by), dashboard, std::move(items));
     if (request.path.starts_with("/app/"))
         co_return http::response::html(200, app.pages.render_content("library", data, seen_by).body);

@@ -6,6 +6,6 @@
 namespace coursegate::web_gateway {
 
 // GET /library and GET /app/parts/library
-async::task<http::response> library_page(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> library_page(gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

@@ -46,7 +46,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // Closing the page and opening it again is not always enough: some clients come back with the same launch.
-constexpr auto sign_in_expired_text = say("Your Telegram sign-in has expired. Please sign in again.");
+constexpr auto sign_in_expired_text = msg("Your Telegram sign-in has expired. Please sign in again.");
 
 struct action_link
 {
@@ -67,8 +67,8 @@ std::vector<action_link> sign_in_links(const gateway& app)
 {
     std::vector<action_link> out;
     if (!app.urls.telegram_bot.empty())
-        out.push_back({say("Sign in with the bot"), app.urls.bot_link() + "?start=site"});
-    out.push_back({say("Open website"), app.urls.site + "/login"});
+        out.push_back({msg("Sign in with the bot"), app.urls.bot_link() + "?start=site"});
+    out.push_back({msg("Open website"), app.urls.site + "/login"});
     return out;
 }
 
@@ -84,11 +84,11 @@ http::response render_app_message(
     data["sentence"] = text(message.sentence);
     data["next_actions"] = nlohmann::json::array();
     for (const auto& link : message.links) {
-        nlohmann::json one;
-        one["address"] = link.url;
-        one["name"] = text(link.title);
-        one["is_first"] = data["next_actions"].empty();
-        data["next_actions"].push_back(std::move(one));
+        nlohmann::json item;
+        item["address"] = link.url;
+        item["name"] = text(link.title);
+        item["is_first"] = data["next_actions"].empty();
+        data["next_actions"].push_back(std::move(item));
     }
     auto out = http::response::html(status, app.pages.render_partial("app_message", data, seen_by));
     out.headers.set("Content-Language", seen_by.language);
@@ -191,15 +191,15 @@ app_session_result begin_app_sign_in(db::transaction& tx, const gateway& app, co
     if (!known &&
         (is_launch_known(tx, proof_hash) || was_account_deleted_since(tx, user.id, launch.signed_at)))
         return out;
-    visitor who;
-    who.user_id = known ? *known : sign_up_by_launch(tx, app, request, user);
-    session.user_id = who.user_id;
-    out.outcome = start_app_session(tx, who.as_actor(request), session, proof_hash);
+    visitor viewer;
+    viewer.user_id = known ? *known : sign_up_by_launch(tx, app, request, user);
+    session.user_id = viewer.user_id;
+    out.outcome = start_app_session(tx, viewer.as_actor(request), session, proof_hash);
     if (out.outcome == app_session_outcome::ended)
         return out;
     if (const auto found = find_session(tx, session.token_hash))
         out.language = found->locale;
-    out.is_blank = is_provisional_account(tx, who.user_id);
+    out.is_blank = is_provisional_account(tx, viewer.user_id);
     return out;
 }
 
@@ -237,23 +237,23 @@ async::task<std::optional<app_device>> find_resumable_device(
 }
 
 // The lesson may be in a course that we cannot see yet. The response is a view, so that it updates itself.
-async::task<http::response> unknown_lesson_response(gateway& app, const visitor& who)
+async::task<http::response> unknown_lesson_response(gateway& app, const visitor& viewer)
 {
-    const auto view = co_await courses::load_student_snapshot(app.db, who.user_id);
+    const auto view = co_await courses::load_student_snapshot(app.db, viewer.user_id);
     const auto& student = view.student;
-    app_message message{say("Lesson video"), say("Checking your progress on Stepik…")};
+    app_message message{msg("Lesson video"), msg("Checking your progress on Stepik…")};
     const bool must_connect =
         student.stepik_user_id ? !student.courses_to_connect.empty() : student.unchecked_courses.empty();
     if (app.urls.has_stepik_sign_in && must_connect) {
-        message.sentence = say("Connect Stepik once so we can see which lessons you have passed.");
-        message.links = {{say("Connect Stepik"), app.urls.link_stepik_url()}};
+        message.sentence = msg("Connect Stepik once so we can see which lessons you have passed.");
+        message.links = {{msg("Connect Stepik"), app.urls.link_stepik_url()}};
     }
     else if (student.unchecked_courses.empty()) {
-        message.sentence = say(
+        message.sentence = msg(
             "This lesson is not in any of your courses. Enroll in its course on Stepik, and make sure that the same Stepik account is linked here.");
-        co_return render_app_message(app, 404, message, reader_of(who));
+        co_return render_app_message(app, 404, message, reader_of(viewer));
     }
-    co_return render_app_message(app, 200, message, reader_of(who));
+    co_return render_app_message(app, 200, message, reader_of(viewer));
 }
 
 http::response no_content_response()
@@ -276,16 +276,16 @@ form parse_app_form(const http::request& request)
 
 http::response app_error_response(const gateway& app, int status, const reader& seen_by)
 {
-    app_message message{say("Request not allowed"), sign_in_expired_text, sign_in_links(app)};
-    const std::vector<action_link> back{{say("Go to my courses"), "/dashboard"}};
+    app_message message{msg("Request not allowed"), sign_in_expired_text, sign_in_links(app)};
+    const std::vector<action_link> back_links{{msg("Go to my courses"), "/dashboard"}};
     if (status == 404)
-        message = {say("Page not found"),
-            say("The URL may be incorrect, or the page may have been removed. If you followed a link in "
+        message = {msg("Page not found"),
+            msg("The URL may be incorrect, or the page may have been removed. If you followed a link in "
                 "your course, let the author know."),
-            back};
+            back_links};
     if (status == 503)
-        message = {say("Page temporarily unavailable"),
-            say("We are working on it. Please try again in a few seconds."), back};
+        message = {msg("Page temporarily unavailable"),
+            msg("We are working on it. Please try again in a few seconds."), back_links};
     return render_app_message(app, status, message, seen_by);
 }
 
@@ -353,8 +353,9 @@ async::task<http::response> app_session_route(gateway& app, http::request& reque
     }
     catch (const request_error& error) {
         log_failed_sign_in(app, request, "mini_app", "not_verified", {}, error.message());
-        const app_message no_word{say("You are not signed in"), sign_in_expired_text, sign_in_links(app)};
-        co_return render_app_message(app, 403, no_word, seen_by);
+        const app_message not_signed_in{
+            msg("You are not signed in"), sign_in_expired_text, sign_in_links(app)};
+        co_return render_app_message(app, 403, not_signed_in, seen_by);
     }
     if (!user.language.empty())
         seen_by.language = user.language;
@@ -366,24 +367,24 @@ async::task<http::response> app_session_route(gateway& app, http::request& reque
     session.ttl = app_session_ttl;
     session.language = user.language;
     session.time_zone = submitted.time_zone;
-    const app_message over{say("You are signed out"), sign_in_expired_text, sign_in_links(app)};
+    const app_message signed_out{msg("You are signed out"), sign_in_expired_text, sign_in_links(app)};
     try {
         if (launch.is_expired) {
             const auto device = co_await find_resumable_device(app, request, session.token_hash);
             if (device)
                 co_return session_response(app, user, launch, token, device->language);
             log_failed_sign_in(app, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
-            co_return render_app_message(app, 403, over, seen_by);
+            co_return render_app_message(app, 403, signed_out, seen_by);
         }
-        const auto done = co_await app.db.transact(
+        const auto result = co_await app.db.transact(
             [&](db::transaction& tx) { return begin_app_sign_in(tx, app, request, user, launch, session); });
-        if (done.outcome == app_session_outcome::ended) {
+        if (result.outcome == app_session_outcome::ended) {
             log_failed_sign_in(app, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
-            co_return render_app_message(app, 403, over, seen_by);
+            co_return render_app_message(app, 403, signed_out, seen_by);
         }
-        if (done.outcome == app_session_outcome::started)
+        if (result.outcome == app_session_outcome::started)
             count_sign_in("signed_in");
-        co_return session_response(app, user, launch, token, done.language, done.is_blank);
+        co_return session_response(app, user, launch, token, result.language, result.is_blank);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
@@ -393,62 +394,62 @@ async::task<http::response> app_session_route(gateway& app, http::request& reque
     co_return away;
 }
 
-async::task<http::response> app_courses_fragment(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> app_courses_fragment(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(who);
-    const auto dashboard = co_await load_home(app, request, who);
+    const auto seen_by = reader_of(viewer);
+    const auto dashboard = co_await load_home(app, request, viewer);
     auto html =
-        sign_poster_urls(app, who.user_id, courses_html(app.pages, "app_courses", dashboard, seen_by));
+        sign_poster_urls(app, viewer.user_id, courses_html(app.pages, "app_courses", dashboard, seen_by));
     co_return gzip_if_accepted(request, with_etag(request, http::response::html(200, std::move(html))));
 }
 
-async::task<http::response> app_lesson_fragment(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> app_lesson_fragment(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto seen_by = reader_of(who);
+    const auto seen_by = reader_of(viewer);
     nlohmann::json data;
     try {
-        data = co_await lesson_data(app, request, who, seen_by);
+        data = co_await lesson_data(app, request, viewer, seen_by);
     }
     catch (const request_error& error) {
         if (error.kind() != error_kind::not_found)
             throw;
     }
     if (data.is_null())
-        co_return co_await unknown_lesson_response(app, who);
+        co_return co_await unknown_lesson_response(app, viewer);
     data["choose"] = data.contains("courses");
-    auto html = sign_poster_urls(app, who.user_id, app.pages.render_partial("app_lesson", data, seen_by));
+    auto html = sign_poster_urls(app, viewer.user_id, app.pages.render_partial("app_lesson", data, seen_by));
     co_return http::response::html(200, std::move(html));
 }
 
 async::task<http::response> app_refresh_progress_form(
-    gateway& app, http::request& request, const visitor& who)
+    gateway& app, http::request& request, const visitor& viewer)
 {
-    co_await refresh_progress_form(app, request, who);
+    co_await refresh_progress_form(app, request, viewer);
     co_return no_content_response();
 }
 
 // Here and below: a crash before COMMIT changes nothing. After COMMIT the change is stored, and repeating the
 // request changes nothing more.
-async::task<http::response> app_language_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> app_language_form(gateway& app, http::request& request, const visitor& viewer)
 {
     auto f = parse_app_form(request);
     const auto language = validate_locale(f.text("language"), "language");
     f.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
-        save_language(tx, by, who.user_id, language);
+        save_language(tx, by, viewer.user_id, language);
         return true;
     });
     co_return no_content_response();
 }
 
-async::task<http::response> app_sign_out_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> app_sign_out_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact(
-        [&](db::transaction& tx) { return end_session(tx, by, who.user_id, who.session_id); });
-    const app_message over{say("You are signed out"), say("To sign in again:"), sign_in_links(app)};
-    co_return render_app_message(app, 200, over, reader_of(who));
+        [&](db::transaction& tx) { return end_session(tx, by, viewer.user_id, viewer.session_id); });
+    const app_message over{msg("You are signed out"), msg("To sign in again:"), sign_in_links(app)};
+    co_return render_app_message(app, 200, over, reader_of(viewer));
 }
 
 } // namespace coursegate::web_gateway

@@ -14,13 +14,13 @@ async::task<http::response> app_shell(gateway& app, http::request& request);
 async::task<http::response> app_session_route(gateway& app, http::request& request);
 
 // For the Mini App's visitors (with_mini_app_auth). The fragments that the app shows:
-async::task<http::response> app_courses_fragment(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> app_lesson_fragment(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> app_courses_fragment(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> app_lesson_fragment(gateway& app, http::request& request, const visitor& viewer);
 // The actions. Check and language answer 204, and the app then reloads its fragment.
 async::task<http::response> app_refresh_progress_form(
-    gateway& app, http::request& request, const visitor& who);
-async::task<http::response> app_language_form(gateway& app, http::request& request, const visitor& who);
-async::task<http::response> app_sign_out_form(gateway& app, http::request& request, const visitor& who);
+    gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> app_language_form(gateway& app, http::request& request, const visitor& viewer);
+async::task<http::response> app_sign_out_form(gateway& app, http::request& request, const visitor& viewer);
 
 // An error (403, 404, 503), as a fragment.
 http::response app_error_response(const gateway& app, int status, const reader& seen_by);

@@ -30,8 +30,8 @@ async::task<http::response> touch_session_and_run(
     gateway& site, http::request& request, const page_handler& handler, const request_session& session)
 {
     if (session.needs_touch)
-        co_await site.db.transact([&](db::transaction& tx) { touch_session(tx, session.who.session_id); });
-    co_return co_await handler(site, request, session.who);
+        co_await site.db.transact([&](db::transaction& tx) { touch_session(tx, session.viewer.session_id); });
+    co_return co_await handler(site, request, session.viewer);
 }
 
 async::task<http::response> handle_app_request(
@@ -41,14 +41,15 @@ async::task<http::response> handle_app_request(
     if (!app.urls.has_mini_app)
         co_return app.pages.error_page(404, seen_by);
     try {
-        const auto came = co_await authenticate_session(app, app_bearer_token(request), token_source::header);
-        if (!came)
+        const auto session =
+            co_await authenticate_session(app, app_bearer_token(request), token_source::header);
+        if (!session)
             co_return http::response::text(401, "");
-        seen_by = reader_of(came->who);
-        add_caller_to_log(request, audit_user_name(came->who.user_id));
-        const user_limits::work part = [&] { return touch_session_and_run(app, request, handler, *came); };
+        seen_by = reader_of(session->viewer);
+        add_caller_to_log(request, audit_user_name(session->viewer.user_id));
+        const user_limits::work part = [&] { return touch_session_and_run(app, request, handler, *session); };
         co_return co_await app.user_limits.run_for_user(
-            handler.limit_key(base::to_string(came->who.user_id)), request, part);
+            handler.limit_key(base::to_string(session->viewer.user_id)), request, part);
     }
     catch (const request_error& error) {
         co_return app_error_response(app, error.kind() == error_kind::not_found ? 404 : 403, seen_by);
@@ -72,10 +73,10 @@ async::task<std::optional<body_sender>> find_app_sender(
         co_return std::nullopt;
     body_sender out;
     try {
-        out = co_await check_upload(app, request, session->who, handler);
+        out = co_await check_upload(app, request, session->viewer, handler);
     }
     catch (const request_error&) {
-        out.refusal = app_error_response(app, 403, reader_of(session->who));
+        out.refusal = app_error_response(app, 403, reader_of(session->viewer));
     }
     co_return out;
 }
@@ -93,12 +94,12 @@ guarded_handler with_mini_app_auth(gateway& app, page_handler handler)
         serve, [&app, handler](http::request& request) { return find_app_sender(app, request, handler); }};
 }
 
-async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& app, std::string link_hash)
+async::task<std::optional<visitor>> find_app_viewer_of_link(gateway& app, std::string link_hash)
 {
     auto found = co_await app.students.sessions_of_play_links.find(std::move(link_hash));
     if (!found || found->signed_in_by != "mini_app")
         co_return std::nullopt;
-    co_return to_request_session(app, std::move(*found), "").who;
+    co_return to_request_session(app, std::move(*found), "").viewer;
 }
 
 } // namespace coursegate::web_gateway

@@ -13,6 +13,6 @@ guarded_handler with_mini_app_auth(gateway& app, page_handler handler);
 
 // The Mini App's visitor who asked for a video, found by the hash of the link's secret id, because a frame
 // sends no header. Throws base::dependency_down.
-async::task<std::optional<visitor>> find_app_visitor_of_link(gateway& app, std::string link_hash);
+async::task<std::optional<visitor>> find_app_viewer_of_link(gateway& app, std::string link_hash);
 
 } // namespace coursegate::web_gateway

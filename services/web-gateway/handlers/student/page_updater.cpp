@@ -40,15 +40,15 @@ async::task<void> page_updater::run()
             co_await pages_.first_subscriber_signal().wait_for(std::chrono::minutes(1));
             continue;
         }
-        bool is_away = false;
+        bool is_database_down = false;
         try {
             co_await dispatch_while_pages_open();
         }
         catch (const base::dependency_down& e) {
             log::warning("live page updates suspended: the database is unavailable", {{"detail", e.what()}});
-            is_away = true;
+            is_database_down = true;
         }
-        if (is_away)
+        if (is_database_down)
             co_await async::sleep_for(idle_check_interval);
     }
 }
@@ -57,13 +57,13 @@ async::task<void> page_updater::dispatch_while_pages_open()
 {
     const auto from = co_await db_.transact([](db::transaction& tx) { return feed_end_cursor(tx); });
     const auto executor = co_await async::this_executor();
-    const auto me = std::make_shared<feed_reader::follower>(executor, feed_filter{});
-    const feed_reader::scoped_follower seat(feed_, me, from.after);
+    const auto follower = std::make_shared<feed_reader::follower>(executor, feed_filter{});
+    const feed_reader::scoped_follower seat(feed_, follower, from.after);
     pages_.resync_all(); // pages may have missed events before this position
 
     auto next_check = std::chrono::steady_clock::now();
-    while (pages_.count() > 0 && !me->is_overflowed) {
-        for (const auto& item : std::exchange(me->items, {}))
+    while (pages_.count() > 0 && !follower->is_overflowed) {
+        for (const auto& item : std::exchange(follower->items, {}))
             pages_.notify(item->user_id, item->stepik_user_id, item->course_id, item->type);
         const auto now = std::chrono::steady_clock::now();
         if (now >= next_check) {
@@ -72,7 +72,7 @@ async::task<void> page_updater::dispatch_while_pages_open()
         }
         co_await close_expired_streams(now);
         co_await publish_online_students(now);
-        co_await me->arrived.wait_for(
+        co_await follower->arrived.wait_for(
             pages_.has_queued_pages() ? live_pages::tick_interval : idle_check_interval);
     }
 }
@@ -92,10 +92,10 @@ async::task<void> page_updater::publish_online_students(time_point now)
     if (now < presence_due_)
         co_return;
     presence_due_ = now + presence_interval;
-    const auto who = pages_.online_stepik_user_ids();
-    if (who.empty())
+    const auto online_ids = pages_.online_stepik_user_ids();
+    if (online_ids.empty())
         co_return;
-    co_await db_.transact([&](db::transaction& tx) { record_online_students(tx, gateway_, who); });
+    co_await db_.transact([&](db::transaction& tx) { record_online_students(tx, gateway_, online_ids); });
 }
 
 } // namespace coursegate::web_gateway

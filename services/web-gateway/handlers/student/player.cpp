@@ -22,53 +22,53 @@ namespace {
 
 constexpr std::size_t play_secret_length = 64;
 constexpr auto link_has_expired =
-    say("This video link has expired. Each link works once and is valid for one minute.");
+    msg("This video link has expired. Each link works once and is valid for one minute.");
 
 std::string derive_play_secret(const gateway& app, const base::uuid& link_id)
 {
     return base::to_hex(app.keys.hmac("play_link", base::to_string(link_id)));
 }
 
-std::string path_of_link(const gateway& app, player_host where, const play_link& link)
+std::string path_of_link(const gateway& app, player_host host, const play_link& link)
 {
-    return (where == player_host::app ? "/app/play/" : "/play/") + derive_play_secret(app, link.link_id);
+    return (host == player_host::app ? "/app/play/" : "/play/") + derive_play_secret(app, link.link_id);
 }
 
 // The message that the frame shows instead of the video. `again` names the lesson's page and the part to
 // watch. In the Mini App the frame holds no links, because the app's pages have the buttons.
-http::response render_frame_message(const gateway& app, player_host where, const reader& seen_by, int status,
-    std::string_view sentence, const std::optional<play_link>& known = {})
+http::response render_frame_message(const gateway& app, player_host host, const reader& seen_by, int status,
+    std::string_view sentence, const std::optional<play_link>& link = {})
 {
     nlohmann::json data;
     data["lang"] = seen_by.language;
     data["style"] = app.pages.asset_path("site.css");
     data["sentence"] = app.pages.text(seen_by.language, sentence);
-    data["leads_on"] = where == player_host::site;
-    if (known && where == player_host::site) {
-        data["again"]["lesson_id"] = known->lesson_id;
-        data["again"]["course_id"] = known->course_id;
-        data["again"]["part"] = known->part;
+    data["leads_on"] = host == player_host::site;
+    if (link && host == player_host::site) {
+        data["again"]["lesson_id"] = link->lesson_id;
+        data["again"]["course_id"] = link->course_id;
+        data["again"]["part"] = link->part;
     }
     return http::response::html(status, app.pages.render_partial("player_message", data, seen_by));
 }
 
 // Headers of a response to the frame: never cached, and only pages of this site may frame it (and Telegram
 // around our pages).
-http::response with_frame_headers(const gateway& app, player_host where, http::response out)
+http::response with_frame_headers(const gateway& app, player_host host, http::response out)
 {
     out.headers.set("Cache-Control", "no-store");
     out.headers.set("Referrer-Policy", "strict-origin");
     http::set_csp_directive(
-        out, "frame-ancestors", where == player_host::app ? "'self' " + app.urls.telegram_web : "'self'");
+        out, "frame-ancestors", host == player_host::app ? "'self' " + app.urls.telegram_web : "'self'");
     return out;
 }
 
 struct playback_result
 {
-    bool was_ready = false;            // the link was valid and unused
-    bool is_open = false;              // open, even while Boomstream is still restoring the buyer
-    std::optional<play_link> known{};  // this session's link, in any state
-    std::optional<base::secret> url{}; // where the video is
+    bool was_ready = false;                  // the link was valid and unused
+    bool is_open = false;                    // open, even while Boomstream is still restoring the buyer
+    std::optional<play_link> session_link{}; // this session's link, in any state
+    std::optional<base::secret> url{};       // where the video is
 };
 
 // Sends a link that has just been consumed on to the player. Nullopt: Boomstream is still restoring the buyer.
@@ -89,22 +89,22 @@ std::optional<base::secret> open_video(db::transaction& tx, const gateway& app, 
 
 // In the minute since the link was made, the lesson may have been locked, or its video replaced. The player's reports and
 // repairs go by the link's video.
-playback_result redeem_play_link(db::transaction& tx, const gateway& app, const visitor& who,
+playback_result redeem_play_link(db::transaction& tx, const gateway& app, const visitor& viewer,
     const std::string& id_hash, std::optional<bool> in_window)
 {
     playback_result out;
-    out.known = consume_play_link(tx, who.session_id, id_hash, in_window);
-    out.was_ready = out.known.has_value();
+    out.session_link = consume_play_link(tx, viewer.session_id, id_hash, in_window);
+    out.was_ready = out.session_link.has_value();
     if (!out.was_ready) {
-        out.known = find_play_link(tx, who.session_id, id_hash);
+        out.session_link = find_play_link(tx, viewer.session_id, id_hash);
         return out;
     }
-    const auto here =
-        find_lesson(read_student_snapshot(tx, who.user_id), out.known->course_id, out.known->lesson_id);
-    const auto* part = here ? watchable_part(here->trail, out.known->part) : nullptr;
+    const auto here = find_lesson(
+        read_student_snapshot(tx, viewer.user_id), out.session_link->course_id, out.session_link->lesson_id);
+    const auto* part = here ? watchable_part(here->trail, out.session_link->part) : nullptr;
     out.is_open = part != nullptr;
     if (out.is_open)
-        out.url = open_video(tx, app, *out.known, here->trail, *part);
+        out.url = open_video(tx, app, *out.session_link, here->trail, *part);
     return out;
 }
 
@@ -117,7 +117,7 @@ struct requested_playback
 
 // A crash before COMMIT leaves no link, and the student presses again. So they do after COMMIT, unless the site's page
 // shows the player with the link, which stays valid for a minute.
-async::task<requested_playback> request_playback(gateway& app, http::request& request, const visitor& who)
+async::task<requested_playback> request_playback(gateway& app, http::request& request, const visitor& viewer)
 {
     play_link link;
     link.lesson_id = lesson_id_of(request);
@@ -134,25 +134,25 @@ async::task<requested_playback> request_playback(gateway& app, http::request& re
             error_kind::forbidden, slug::forbidden, "This form works only in the player's frame.", "link");
 
     link.link_id = base::new_uuid();
-    link.session_id = who.session_id;
-    link.user_id = who.user_id;
+    link.session_id = viewer.session_id;
+    link.user_id = viewer.user_id;
     const auto id_hash = base::sha256(chosen_secret.value_or(derive_play_secret(app, link.link_id)));
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await app.db.transact([&](db::transaction& tx) {
         const auto found =
-            require_lesson_matches(read_student_snapshot(tx, who.user_id), link.lesson_id, link.course_id);
+            require_lesson_matches(read_student_snapshot(tx, viewer.user_id), link.lesson_id, link.course_id);
         const auto& trail = found.front().trail;
         link.lesson_id = trail.lesson.id; // an old button may name the lesson from which the video has moved
         const auto* part = watchable_part(trail, link.part);
-        playback_result result{.was_ready = true, .known = link};
+        playback_result result{.was_ready = true, .session_link = link};
         if (part != nullptr) {
             link.boom_media = courses::playing_video(trail, *part);
             add_play_link(tx, by, link, id_hash);
-            if (code_awaits_call(tx, who.user_id, link.boom_media))
-                prioritize_lesson(tx, by, who.user_id, link.course_id, link.lesson_id);
+            if (code_awaits_call(tx, viewer.user_id, link.boom_media))
+                prioritize_lesson(tx, by, viewer.user_id, link.course_id, link.lesson_id);
         }
         if (part != nullptr && chosen_secret) {
-            const auto consumed = consume_play_link(tx, who.session_id, id_hash, false);
+            const auto consumed = consume_play_link(tx, viewer.session_id, id_hash, false);
             result.was_ready = result.is_open =
                 consumed && consumed->link_id == link.link_id; // else it is a replay
             if (result.is_open)
@@ -163,38 +163,38 @@ async::task<requested_playback> request_playback(gateway& app, http::request& re
     });
 }
 
-http::response lead_to_player(const gateway& app, player_host where, const reader& seen_by,
+http::response redirect_to_player(const gateway& app, player_host host, const reader& seen_by,
     const play_link& link, const base::secret& url)
 {
-    if (where == player_host::site)
+    if (host == player_host::site)
         return http::response::redirect(url.expose(), 302);
     // Telegram's apps have no HTML full screen. This makes the player's button ask our page instead.
     if (!link.opens_window)
         return http::response::redirect(url.expose() + "&use_fullscreen_mode=0", 302);
     // Boomstream may admit only our domain. A browser that Telegram opens has no referrer until it has shown a page of ours.
-    auto page = render_frame_message(app, where, seen_by, 200, say("Opening the video…"));
+    auto page = render_frame_message(app, host, seen_by, 200, msg("Opening the video…"));
     page.headers.set("Refresh", "0; url=" + url.expose());
     return page;
 }
 
 http::response respond_to_link(
-    const gateway& app, player_host where, const reader& seen_by, const playback_result& done)
+    const gateway& app, player_host host, const reader& seen_by, const playback_result& result)
 {
-    if (done.url)
-        return lead_to_player(app, where, seen_by, *done.known, *done.url);
-    if (done.is_open)
-        return render_frame_message(app, where, seen_by, 503,
-            say("We are working on it. Please try again in a few seconds."), done.known);
-    if (done.was_ready)
+    if (result.url)
+        return redirect_to_player(app, host, seen_by, *result.session_link, *result.url);
+    if (result.is_open)
+        return render_frame_message(app, host, seen_by, 503,
+            msg("We are working on it. Please try again in a few seconds."), result.session_link);
+    if (result.was_ready)
         return render_frame_message(
-            app, where, seen_by, 403, say("You no longer have access to this video."), done.known);
-    return render_frame_message(app, where, seen_by, 410, link_has_expired, done.known);
+            app, host, seen_by, 403, msg("You no longer have access to this video."), result.session_link);
+    return render_frame_message(app, host, seen_by, 410, link_has_expired, result.session_link);
 }
 
 // A crash before COMMIT leaves the link unused. After a crash between COMMIT and the response, the link is
 // used up and the student presses "Watch" again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> player_frame_response(
-    gateway& app, http::request& request, player_host where, const visitor* who, const reader& seen_by)
+    gateway& app, http::request& request, player_host host, const visitor* viewer, const reader& seen_by)
 {
     // A link that is opened as its own page stays in the browser's history, so the student has to ask for that. A
     // request without Sec-Fetch-Dest comes from an older browser.
@@ -203,22 +203,22 @@ async::task<http::response> player_frame_response(
     if (request.method != "GET" || (shown_in && shown_in != "iframe" && shown_in != "document"))
         co_return app.pages.error_page(403, seen_by);
     const auto& id = request.path_parameters.at("secret_id");
-    if (who == nullptr || id.size() != play_secret_length)
-        co_return render_frame_message(app, where, seen_by, 410, link_has_expired);
+    if (viewer == nullptr || id.size() != play_secret_length)
+        co_return render_frame_message(app, host, seen_by, 410, link_has_expired);
 
     try {
         const auto id_hash = base::sha256(id);
-        const auto done = co_await app.db.transact(
-            [&](db::transaction& tx) { return redeem_play_link(tx, app, *who, id_hash, in_window); });
-        if (in_window == true && done.known && !done.known->opens_window)
+        const auto result = co_await app.db.transact(
+            [&](db::transaction& tx) { return redeem_play_link(tx, app, *viewer, id_hash, in_window); });
+        if (in_window == true && result.session_link && !result.session_link->opens_window)
             co_return app.pages.error_page(403, seen_by);
-        co_return respond_to_link(app, where, seen_by, done);
+        co_return respond_to_link(app, host, seen_by, result);
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
     }
     co_return render_frame_message(
-        app, where, seen_by, 503, say("We are working on it. Please try again in a few seconds."));
+        app, host, seen_by, 503, msg("We are working on it. Please try again in a few seconds."));
 }
 
 } // namespace
@@ -231,36 +231,36 @@ nlohmann::json earned_frame_json(const gateway& app, const std::string& title, c
     return out;
 }
 
-async::task<http::response> watch_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> watch_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto made = co_await request_playback(app, request, who);
-    const auto& link = made.link;
-    if (made.for_frame)
-        co_return with_frame_headers(
-            app, player_host::site, respond_to_link(app, player_host::site, reader_of(who), *made.for_frame));
+    const auto playback = co_await request_playback(app, request, viewer);
+    const auto& link = playback.link;
+    if (playback.for_frame)
+        co_return with_frame_headers(app, player_host::site,
+            respond_to_link(app, player_host::site, reader_of(viewer), *playback.for_frame));
     const auto lesson = path_of_lesson(link.lesson_id, link.course_id);
-    if (!made.is_unlocked)
+    if (!playback.is_unlocked)
         co_return http::response::redirect(lesson); // it says why it is locked
     co_return http::response::redirect(link.opens_window ? path_of_link(app, player_host::site, link)
                                                          : lesson + "#part-" + std::to_string(link.part));
 }
 
-async::task<http::response> app_watch_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> app_watch_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    const auto made = co_await request_playback(app, request, who);
-    if (made.for_frame)
-        co_return with_frame_headers(
-            app, player_host::app, respond_to_link(app, player_host::app, reader_of(who), *made.for_frame));
+    const auto playback = co_await request_playback(app, request, viewer);
+    if (playback.for_frame)
+        co_return with_frame_headers(app, player_host::app,
+            respond_to_link(app, player_host::app, reader_of(viewer), *playback.for_frame));
     co_return http::response::json(
-        200, {{"url", made.is_unlocked ? path_of_link(app, player_host::app, made.link) : ""}});
+        200, {{"url", playback.is_unlocked ? path_of_link(app, player_host::app, playback.link) : ""}});
 }
 
 async::task<http::response> play_route(gateway& app, http::request& request)
 {
-    const auto who = co_await find_visitor(app, request);
-    const auto seen_by = who ? reader_of(*who) : reader_of(request);
+    const auto viewer = co_await find_viewer(app, request);
+    const auto seen_by = viewer ? reader_of(*viewer) : reader_of(request);
     auto out =
-        co_await player_frame_response(app, request, player_host::site, who ? &*who : nullptr, seen_by);
+        co_await player_frame_response(app, request, player_host::site, viewer ? &*viewer : nullptr, seen_by);
     co_return with_frame_headers(app, player_host::site, std::move(out));
 }
 
@@ -268,21 +268,22 @@ async::task<http::response> app_play_route(gateway& app, http::request& request)
 {
     if (!app.urls.has_mini_app)
         co_return app.pages.error_page(404, reader_of(request));
-    std::optional<visitor> who;
-    bool is_away = false;
+    std::optional<visitor> viewer;
+    bool is_database_down = false;
     try {
-        who = co_await find_app_visitor_of_link(app, base::sha256(request.path_parameters.at("secret_id")));
+        viewer = co_await find_app_viewer_of_link(app, base::sha256(request.path_parameters.at("secret_id")));
     }
     catch (const base::dependency_down&) {
         request.log.warning("the database is not available");
-        is_away = true;
+        is_database_down = true;
     }
-    const auto seen_by = who ? reader_of(*who) : reader_of(request);
-    if (is_away)
+    const auto seen_by = viewer ? reader_of(*viewer) : reader_of(request);
+    if (is_database_down)
         co_return with_frame_headers(app, player_host::app,
             render_frame_message(app, player_host::app, seen_by, 503,
-                say("We are working on it. Please try again in a few seconds.")));
-    auto out = co_await player_frame_response(app, request, player_host::app, who ? &*who : nullptr, seen_by);
+                msg("We are working on it. Please try again in a few seconds.")));
+    auto out =
+        co_await player_frame_response(app, request, player_host::app, viewer ? &*viewer : nullptr, seen_by);
     co_return with_frame_headers(app, player_host::app, std::move(out));
 }
 

@@ -27,10 +27,10 @@ nlohmann::json earned_frame_json(const gateway& app, const std::string& title, c
 
 // POST /lessons/{id}/watch with `course` and `part`: makes the link to that part. With its secret in `link`, the response
 // is that of the link itself. Else it redirects to the lesson with the player in it, or with `window=1` to the link.
-async::task<http::response> watch_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> watch_form(gateway& app, http::request& request, const visitor& viewer);
 // POST /app/lessons/{id}/watch: the same with `link`. Else it returns {"url": the link}, which is empty if the lesson is
 // locked.
-async::task<http::response> app_watch_form(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> app_watch_form(gateway& app, http::request& request, const visitor& viewer);
 
 // GET /play/{secret_id}: the frame's request. Open to anybody, because the response is shown inside the
 // frame, where a redirect to the sign-in page makes no sense.

@@ -20,10 +20,10 @@ http::response image_not_found()
     return out;
 }
 
-http::response jpeg_response(std::string jpeg, const char* who_keeps)
+http::response jpeg_response(std::string jpeg, const char* cache_scope)
 {
     auto out = http::response::text(200, std::move(jpeg), "image/jpeg");
-    out.headers.set("Cache-Control", std::string(who_keeps) + ", max-age=31536000, immutable");
+    out.headers.set("Cache-Control", std::string(cache_scope) + ", max-age=31536000, immutable");
     return out;
 }
 
@@ -39,7 +39,7 @@ bool is_poster_unlocked(const student_snapshot& snapshot, const std::string& pos
 }
 
 async::task<http::response> serve_poster(
-    gateway& app, const http::request& request, base::uuid user_id, staff_rights may)
+    gateway& app, const http::request& request, base::uuid user_id, staff_rights rights)
 {
     const auto id = base::parse_uuid(request.path_parameters.at("poster_id"));
     if (!id)
@@ -47,7 +47,7 @@ async::task<http::response> serve_poster(
     auto found = co_await app.db.read_once([&](db::transaction& tx) { return find_poster(tx, *id); });
     if (!found)
         co_return image_not_found();
-    if (!may.can_view(found->course_id)) {
+    if (!rights.can_view(found->course_id)) {
         const auto view = co_await app.students.course_reads.load(user_id);
         if (!is_poster_unlocked(view, std::string(posters_prefix) + base::to_string(*id)))
             co_return image_not_found();
@@ -59,10 +59,10 @@ async::task<http::response> serve_poster(
 
 async::task<http::response> poster_route(gateway& app, http::request& request)
 {
-    const auto who = co_await find_visitor(app, request);
-    if (!who)
+    const auto viewer = co_await find_viewer(app, request);
+    if (!viewer)
         co_return image_not_found();
-    co_return co_await serve_poster(app, request, who->user_id, rights_of(*who, right::member));
+    co_return co_await serve_poster(app, request, viewer->user_id, rights_of(*viewer, right::member));
 }
 
 async::task<http::response> app_poster_route(gateway& app, http::request& request)
@@ -77,10 +77,12 @@ std::string sign_poster_urls(const gateway& app, const base::uuid& user_id, std:
 {
     const auto before = "\"" + std::string(posters_prefix);
     const auto user = base::to_string(user_id);
-    for (auto at = html.find(before); at != std::string::npos; at = html.find(before, at + 1)) {
-        const auto id = html.substr(at + before.size(), uuid_size);
-        html.insert(at + before.size() + id.size(), "/" + user + "/" + poster_signature(app, id, user));
-        html.insert(at + 1, "/app");
+    for (auto position = html.find(before); position != std::string::npos;
+        position = html.find(before, position + 1))
+    {
+        const auto id = html.substr(position + before.size(), uuid_size);
+        html.insert(position + before.size() + id.size(), "/" + user + "/" + poster_signature(app, id, user));
+        html.insert(position + 1, "/app");
     }
     return html;
 }

@@ -16,12 +16,12 @@
 namespace coursegate::web_gateway {
 
 std::optional<refresh_request> refresh_progress(
-    db::transaction& tx, const actor& by, const visitor& who, std::optional<std::int64_t> course_id)
+    db::transaction& tx, const actor& by, const visitor& viewer, std::optional<std::int64_t> course_id)
 {
-    const auto snapshot = read_student_snapshot(tx, who.user_id);
-    const auto mine = std::ranges::find_if(snapshot.courses,
+    const auto snapshot = read_student_snapshot(tx, viewer.user_id);
+    const auto enrolled = std::ranges::find_if(snapshot.courses,
         [&](const student_course& enrolled_course) { return enrolled_course.course.id == course_id; });
-    if (course_id && mine == snapshot.courses.end())
+    if (course_id && enrolled == snapshot.courses.end())
         throw request_error(error_kind::not_found, slug::course_not_found,
             "You do not have access to this course.", "course");
     if (!snapshot.student.stepik_user_id)
@@ -31,8 +31,8 @@ std::optional<refresh_request> refresh_progress(
     if (course_id)
         out.request_id =
             snapshot.estimates.contains(*course_id)
-                ? mine->last_check->request_id
-                : request_student_sync(tx, by, *course_id, *snapshot.student.stepik_user_id, who.user_id);
+                ? enrolled->last_check->request_id
+                : request_student_sync(tx, by, *course_id, *snapshot.student.stepik_user_id, viewer.user_id);
     out.enrollment_checks = look_for_new_courses(tx, by, snapshot);
     if (!course_id) {
         if (out.enrollment_checks.empty())
@@ -44,25 +44,26 @@ std::optional<refresh_request> refresh_progress(
 }
 
 // A crash before COMMIT requests nothing. After COMMIT the check is under way, and a retry finds it.
-async::task<http::response> refresh_progress_route(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> refresh_progress_route(
+    gateway& app, http::request& request, const visitor& viewer)
 {
     body_reader body(request);
     auto course_id = body.optional_integer("course");
     if (course_id)
         course_id = validate_id(*course_id, "course");
     body.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_return co_await write_idempotently(app, request, by, [&](db::transaction& tx) {
-        const auto asked = refresh_progress(tx, by, who, course_id);
-        if (!asked)
+        const auto refresh = refresh_progress(tx, by, viewer, course_id);
+        if (!refresh)
             throw request_error(error_kind::not_found, slug::course_not_found,
                 "There is no further course to check now.", "course");
-        auto out = json_of(asked->estimate);
-        for (const auto& [id, request_id] : asked->enrollment_checks)
-            if (who.through) // a course may be private
+        auto out = json_of(refresh->estimate);
+        for (const auto& [id, request_id] : refresh->enrollment_checks)
+            if (viewer.via_daemon) // a course may be private
                 out["enrollment_checks"].push_back(
                     {{"course_id", id}, {"request_id", base::to_string(request_id)}});
-        out["request_id"] = base::to_string(asked->request_id);
+        out["request_id"] = base::to_string(refresh->request_id);
         out["poll_path"] = "/v1/me/dashboard";
         return json_response(202, out);
     });

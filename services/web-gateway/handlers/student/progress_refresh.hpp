@@ -21,9 +21,10 @@ struct refresh_request
 // often Stepik may be asked. Throws `request_error`: course_not_found for a course that is not the student's,
 // no_stepik_account. Without `course_id` it only looks for new courses, and returns nullopt if it has asked nothing.
 std::optional<refresh_request> refresh_progress(
-    db::transaction& tx, const actor& by, const visitor& who, std::optional<std::int64_t> course_id);
+    db::transaction& tx, const actor& by, const visitor& viewer, std::optional<std::int64_t> course_id);
 
 // POST /v1/me/checks
-async::task<http::response> refresh_progress_route(gateway& app, http::request& request, const visitor& who);
+async::task<http::response> refresh_progress_route(
+    gateway& app, http::request& request, const visitor& viewer);
 
 } // namespace coursegate::web_gateway

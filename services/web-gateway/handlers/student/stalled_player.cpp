@@ -32,17 +32,17 @@ struct stall_diagnosis
 
 // A crash before COMMIT stores nothing, and the page asks again. After COMMIT the request is stored, and a
 // retry finds it. Nullopt: the link does not exist, or was not used.
-std::optional<stall_diagnosis> diagnose_stall(
-    db::transaction& tx, const visitor& who, const actor& by, const std::string& id_hash, bool is_automatic)
+std::optional<stall_diagnosis> diagnose_stall(db::transaction& tx, const visitor& viewer, const actor& by,
+    const std::string& id_hash, bool is_automatic)
 {
-    const auto link = find_play_link(tx, who.session_id, id_hash);
+    const auto link = find_play_link(tx, viewer.session_id, id_hash);
     if (!link || !link->is_used)
         return std::nullopt;
     const bool is_repeated = has_stalled_before(tx, *link);
     if (is_automatic && !is_repeated && load_player_status(tx, link->course_id) == player_status::silent)
         return stall_diagnosis{};
     const auto request_id =
-        request_playback_repair(tx, by, who.user_id, link->course_id, link->lesson_id, is_automatic);
+        request_playback_repair(tx, by, viewer.user_id, link->course_id, link->lesson_id, is_automatic);
     if (!is_automatic)
         record_lookup_request(tx, link->link_id, request_id);
     const auto repair = find_buyer_request(tx, request_id);
@@ -52,11 +52,11 @@ std::optional<stall_diagnosis> diagnose_stall(
     out.is_unconfirmed = (!is_automatic || is_repeated) &&
                          repair->state == request_state::refused; // an automatic repair may still be queued
     out.is_at_device_limit =
-        is_at_device_limit(tx, who.user_id, link->course_id, link->lesson_id, link->part);
+        is_at_device_limit(tx, viewer.user_id, link->course_id, link->lesson_id, link->part);
     out.fails_for_others = is_playback_failing(tx, *link);
     out.has_stalled_before = is_repeated;
     out.part = link->part;
-    out.lesson = find_lesson(read_student_snapshot(tx, who.user_id), link->course_id, link->lesson_id);
+    out.lesson = find_lesson(read_student_snapshot(tx, viewer.user_id), link->course_id, link->lesson_id);
     return out;
 }
 
@@ -73,9 +73,9 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
     const auto* video = watchable_part(found.lesson->trail, found.part);
     const bool is_broken = video != nullptr && courses::prevents_playback(video->status) &&
                            video->status != courses::video_status::processing;
-    const auto explain = [&](const access_trail& trail, stage at) {
-        const auto explanation =
-            explain_access(tr, trail, at, [&](base::time_point day) { return tr.format_day(day); });
+    const auto explain = [&](const access_trail& trail, stage current_stage) {
+        const auto explanation = explain_access(
+            tr, trail, current_stage, [&](base::time_point day) { return tr.format_day(day); });
         return stall_advice{explanation.sentence, explanation.to_author || is_broken ? "contact" : "retry"};
     };
     // The lesson's stage may be that of another part.
@@ -84,7 +84,7 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
         return explain(found.lesson->trail, found.lesson->current_stage);
     if (found.is_at_device_limit)
         return stall_advice{
-            tr.text(say(
+            tr.text(msg(
                 "You have reached the device limit, so watch on a device that you have used before, or ask the author to allow more.")),
             "contact"};
     // A replaced video has no status. If it cannot be repaired, the student waits for its replacement.
@@ -97,9 +97,9 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
     }
     if (found.is_unconfirmed)
         return stall_advice{
-            tr.text(say("Boomstream has not confirmed your access yet, so try again in a few minutes."))};
+            tr.text(msg("Boomstream has not confirmed your access yet, so try again in a few minutes."))};
     if (found.fails_for_others)
-        return stall_advice{tr.text(say(
+        return stall_advice{tr.text(msg(
             "Other students could not start the player either, so try again later: the author can see this problem."))};
     return std::nullopt;
 }
@@ -108,28 +108,28 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
 stall_advice suggest_remedy(const texts::localizer& tr, const stall_diagnosis& found)
 {
     if (found.has_stalled_before)
-        return {tr.text(say(
+        return {tr.text(msg(
                     "You have access to this video, so open it in a new window if it does not start here.")),
             "window"};
-    return {tr.text(say("You have access to this video, so try again if it does not start."))};
+    return {tr.text(msg("You have access to this video, so try again if it does not start."))};
 }
 
 async::task<http::response> respond_to_stall(gateway& app, http::request& request)
 {
     const auto id_hash = base::sha256(request.path_parameters.at("secret_id"));
-    const auto who = co_await (request.path.starts_with("/app/") ? find_app_visitor_of_link(app, id_hash)
-                                                                 : find_visitor(app, request));
-    if (!who)
+    const auto viewer = co_await (request.path.starts_with("/app/") ? find_app_viewer_of_link(app, id_hash)
+                                                                    : find_viewer(app, request));
+    if (!viewer)
         co_return http::response::text(404, "");
     const bool is_automatic = http::query::parse(request.body).get("automatic") == "1";
-    const auto by = who->as_actor(request);
+    const auto by = viewer->as_actor(request);
     const auto found = co_await app.db.transact(
-        [&](db::transaction& tx) { return diagnose_stall(tx, *who, by, id_hash, is_automatic); });
+        [&](db::transaction& tx) { return diagnose_stall(tx, *viewer, by, id_hash, is_automatic); });
     if (!found)
         co_return http::response::text(404, "");
     if (found->is_pending)
         co_return http::response::json(202, nlohmann::json::object());
-    const texts::localizer tr(app.pages.translations(), reader_of(*who));
+    const texts::localizer tr(app.pages.translations(), reader_of(*viewer));
     const auto cause = explain_known_cause(tr, *found);
     const auto shown = cause.value_or(suggest_remedy(tr, *found));
     co_return http::response::json(

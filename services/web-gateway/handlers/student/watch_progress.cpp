@@ -41,11 +41,11 @@ async::task<http::response> watch_progress_route(gateway& app, http::request& re
 {
     if (request.path.starts_with("/app/") && !app.urls.has_mini_app)
         co_return with_no_store(http::response::text(404, ""));
-    const auto one = std::make_shared<heartbeat_report>();
+    const auto report = std::make_shared<heartbeat_report>();
     try {
-        one->id_hash = base::sha256(request.path_parameters.at("secret_id"));
-        one->beat = parse_heartbeat(request);
-        co_await app.students.heartbeats.record(one);
+        report->id_hash = base::sha256(request.path_parameters.at("secret_id"));
+        report->beat = parse_heartbeat(request);
+        co_await app.students.heartbeats.record(report);
     }
     catch (const request_error&) { // none of our pages sends such a form
         co_return with_no_store(http::response::text(422, ""));
@@ -54,8 +54,8 @@ async::task<http::response> watch_progress_route(gateway& app, http::request& re
         request.log.warning("the database is not available");
         co_return with_no_store(http::response::text(503, ""));
     }
-    co_return with_no_store(one->is_known
-                                ? http::response::json(200, nlohmann::json{{"go_on_at", one->resume_at}})
+    co_return with_no_store(report->is_known
+                                ? http::response::json(200, nlohmann::json{{"go_on_at", report->resume_at}})
                                 : http::response::text(404, ""));
 }
 

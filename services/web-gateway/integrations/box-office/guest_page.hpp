@@ -5,6 +5,6 @@
 
 namespace coursegate::web_gateway {
 
-void register_event_guests(gateway& app, integrations& to);
+void register_event_guests(gateway& app, integrations& registry);
 
 } // namespace coursegate::web_gateway

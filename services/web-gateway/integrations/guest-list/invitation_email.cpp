@@ -15,15 +15,15 @@ namespace coursegate::web_gateway {
 namespace {
 
 // A crash before COMMIT asks for nothing. After COMMIT, the form that is sent again asks for no second email.
-async::task<http::response> email_guest_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> email_guest_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_uuid(request, "id");
     if (!app.passwords.can_send_email())
-        co_return app.pages.error_page(404, reader_of(who));
+        co_return app.pages.error_page(404, reader_of(viewer));
     submitted_form(request).reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
-        const auto course = "course/" + std::to_string(request_guest_invitation_email(tx, who, id));
+        const auto course = "course/" + std::to_string(request_guest_invitation_email(tx, viewer, id));
         write_audit(tx, by, "invitation.mail", course + "/guest/" + base::to_string(id), nullptr, nullptr);
     });
     co_return http::response::redirect("/admin/guests/addresses/" + base::to_string(id));
@@ -31,9 +31,9 @@ async::task<http::response> email_guest_form(gateway& app, http::request& reques
 
 } // namespace
 
-void register_guest_emails(gateway& app, integrations& to)
+void register_guest_emails(gateway& app, integrations& registry)
 {
-    to.routes.push_back(
+    registry.routes.push_back(
         {"POST", "/admin/guest-emails/{id}", with_staff_auth(app, right::free_access, email_guest_form)});
 }
 

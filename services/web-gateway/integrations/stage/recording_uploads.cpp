@@ -22,9 +22,9 @@ namespace {
 
 request_error upload_error(const char* field, std::string_view text)
 {
-    input::error_message why;
-    why.text = text;
-    return invalid(field, std::move(why));
+    input::error_message message;
+    message.text = text;
+    return invalid(field, std::move(message));
 }
 
 // The recording as the lesson's last video, in the course's default subscription.
@@ -52,13 +52,13 @@ async::task<void> begin_upload(
         return recording_to_upload(tx, course_id, show_id, lesson_id);
     });
     if (!params)
-        throw upload_error("show_id", say("No recording is ready for this event."));
+        throw upload_error("show_id", msg("No recording is ready for this event."));
     if (params->is_asked)
         co_return;
     if (!view.api_key)
-        throw upload_error("course_id", say("This course has no Boomstream API key yet."));
+        throw upload_error("course_id", msg("This course has no Boomstream API key yet."));
     if (plan_media_changes(view.media, uploaded_part(view.media, *params, "00000000")).first_refused())
-        throw upload_error("lesson_id", say("This lesson was not found in the course on Stepik."));
+        throw upload_error("lesson_id", msg("This lesson was not found in the course on Stepik."));
     auto upload_target = co_await app.checks.boomstream.find_file_by_title(*view.api_key, params->file_title);
     if (!upload_target.error && upload_target.code.empty())
         upload_target = co_await app.checks.boomstream.create_upload_url(*view.api_key, params->file_title);
@@ -75,33 +75,34 @@ void attach_upload(
     const auto course = require_course(tx, upload.course_id, "course");
     const auto media = load_media_catalog(tx, course);
     const auto rows = uploaded_part(media, upload, code);
-    const bool is_there = std::ranges::any_of(
+    const bool is_attached = std::ranges::any_of(
         media.existing, [&](const media_part& video) { return video.boom_media == code; });
     const bool fits = is_subscribed && !plan_media_changes(media, rows).first_refused();
     actor by;
-    by.who = "web-gateway";
-    if (finish_upload(tx, upload, fits || is_there ? upload_state::done : upload_state::not_attached, code) &&
-        fits && !is_there)
+    by.principal = "web-gateway";
+    if (finish_upload(
+            tx, upload, fits || is_attached ? upload_state::done : upload_state::not_attached, code) &&
+        fits && !is_attached)
         put_media(tx, by, course, rows, std::nullopt, false);
 }
 
-async::task<http::response> recording_upload_form(gateway& app, http::request& request, const visitor& who)
+async::task<http::response> recording_upload_form(gateway& app, http::request& request, const visitor& viewer)
 {
     const auto id = path_id(request, "course_id");
-    require_can_edit(who, id);
+    require_can_edit(viewer, id);
     auto submitted = submitted_form(request);
     const auto show_id = validate_uuid(submitted.text("show_id"), "show_id");
     const auto lesson_id = submitted.id("lesson");
     submitted.reject_unread_fields();
-    const auto by = who.as_actor(request);
+    const auto by = viewer.as_actor(request);
     const auto back = "/admin/events/" + base::to_string(show_id) + "/live/recording";
     const auto wrong =
-        co_await catch_form_error_text(app.pages, who, begin_upload(app, by, id, show_id, lesson_id));
+        co_await catch_form_error_text(app.pages, viewer, begin_upload(app, by, id, show_id, lesson_id));
     if (wrong.empty())
         co_return http::response::redirect(back + "#lesson");
-    const page_translator tr(app.pages, who);
+    const page_translator tr(app.pages, viewer);
     const auto page =
-        app.pages.message_page(tr.text(say("The recording was not sent")), wrong, back, tr.seen_by);
+        app.pages.message_page(tr.text(msg("The recording was not sent")), wrong, back, tr.seen_by);
     co_return app.pages.wrap_in_layout(page, {}, tr.seen_by, 422);
 }
 
@@ -149,14 +150,14 @@ async::task<void> poll_uploads(gateway& app)
 
 } // namespace
 
-void register_recording_uploads(gateway& app, integrations& to)
+void register_recording_uploads(gateway& app, integrations& registry)
 {
-    to.routes.push_back({"POST", "/admin/courses/{course_id}/media/upload",
+    registry.routes.push_back({"POST", "/admin/courses/{course_id}/media/upload",
         with_staff_auth(app, right::course, recording_upload_form)});
-    to.routes.push_back({"POST", "/v1/courses/{course_id}/uploads",
+    registry.routes.push_back({"POST", "/v1/courses/{course_id}/uploads",
         with_api_auth(app, {api_scope::courses, access_level::course_staff, true, right::course},
             recording_upload_route)});
-    to.timers.push_back({upload_check_is_due, "uploads", [&app] { return poll_uploads(app); }});
+    registry.timers.push_back({upload_check_is_due, "uploads", [&app] { return poll_uploads(app); }});
 }
 
 } // namespace coursegate::web_gateway

@@ -6,6 +6,6 @@
 
 namespace coursegate::web_gateway {
 
-void register_recording_uploads(gateway& app, integrations& to);
+void register_recording_uploads(gateway& app, integrations& registry);
 
 } // namespace coursegate::web_gateway

@@ -325,7 +325,7 @@ class Player {
     for (const outdated of document.querySelectorAll('[data-silent]')) outdated.remove();
     if (this.link) setNeedsWindow(false);
     const form = this.box.querySelector('[data-confirm]'); // of a preview
-    const response = form && await post(form.action, [...new FormData(form), ['witness', 'player']]);
+    const response = form && await post(form.action, [...new FormData(form), ['confirmed_by', 'player']]);
     if (response?.ok) this.box.querySelector('[data-confirmed]').hidden = false;
   }
 }

@@ -48,12 +48,12 @@ std::string access_code_hmac(const base::keyring& keys, const base::uuid& user_i
 }
 
 bool verify_access_code(const base::keyring& keys, const base::uuid& user_id, const base::secret& entered,
-    const std::string& kept)
+    const std::string& stored_hmac)
 {
-    static const std::string nobodys(32, '\0');
-    const auto& expected = kept.empty() ? nobodys : kept;
+    static const std::string dummy_hmac(32, '\0');
+    const auto& expected = stored_hmac.empty() ? dummy_hmac : stored_hmac;
     const bool is_own = base::equal_in_constant_time(access_code_hmac(keys, user_id, entered), expected);
-    return !kept.empty() && is_own;
+    return !stored_hmac.empty() && is_own;
 }
 
 std::optional<base::uuid> find_user_by_access_code(
@@ -72,9 +72,10 @@ bool has_access_code(db::transaction& tx, const base::uuid& user_id)
     return !tx.exec(select_has_code, user_id).empty();
 }
 
-bool lock_access_code_if_current(db::transaction& tx, const base::uuid& user_id, const std::string& kept)
+bool lock_access_code_if_current(
+    db::transaction& tx, const base::uuid& user_id, const std::string& stored_hmac)
 {
-    return !tx.exec(lock_code, user_id, db::bytea_param(kept)).empty();
+    return !tx.exec(lock_code, user_id, db::bytea_param(stored_hmac)).empty();
 }
 
 bool needs_extra_verification(db::transaction& tx, const base::uuid& user_id)

@@ -21,9 +21,9 @@ inline constexpr std::chrono::days imported_code_ttl{180};
 // The value for users.initial_code_hmac. The same code gives different values for two users.
 std::string access_code_hmac(const base::keyring& keys, const base::uuid& user_id, const base::secret& code);
 
-// `kept`: the stored HMAC; empty if there is none. Takes the same time whatever the result.
+// `stored_hmac`: the stored HMAC; empty if there is none. Takes the same time whatever the result.
 bool verify_access_code(const base::keyring& keys, const base::uuid& user_id, const base::secret& entered,
-    const std::string& kept);
+    const std::string& stored_hmac);
 
 // Which of the accounts with this email has the code. Does the same work for an unknown email.
 std::optional<base::uuid> find_user_by_access_code(
@@ -32,9 +32,10 @@ std::optional<base::uuid> find_user_by_access_code(
 // True if the user has a code that has not ended.
 bool has_access_code(db::transaction& tx, const base::uuid& user_id);
 
-// True if `kept` is still the user's code. Locks the row until the transaction ends: a concurrent end of the
+// True if `stored_hmac` is still the user's code. Locks the row until the transaction ends: a concurrent end of the
 // code either is visible here, or finds and ends the session that this transaction starts.
-bool lock_access_code_if_current(db::transaction& tx, const base::uuid& user_id, const std::string& kept);
+bool lock_access_code_if_current(
+    db::transaction& tx, const base::uuid& user_id, const std::string& stored_hmac);
 
 // True if somebody who knows the code would see more than they may: the user has a role, has courses of
 // several authors, or has courses that do not belong to the author who created the account.

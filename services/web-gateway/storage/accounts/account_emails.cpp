@@ -27,20 +27,21 @@ base::encryption_context email_encryption_context(const std::string& email_id)
 } // namespace
 
 void queue_account_email(db::transaction& tx, const base::keyring& keys, const base::uuid& user_id,
-    const std::string& kind, const std::optional<base::secret>& token, const std::optional<std::string>& to,
-    const std::optional<std::string>& language, const std::string& source)
+    const std::string& kind, const std::optional<base::secret>& token,
+    const std::optional<std::string>& address, const std::optional<std::string>& language,
+    const std::string& source)
 {
     const bool lists_changes = kind == security_alert_email_kind; // also sent for a deleted account
-    const auto reader = tx.exec(select_account_recipient, user_id, lists_changes, to, language);
-    if (reader.empty())
+    const auto recipient = tx.exec(select_account_recipient, user_id, lists_changes, address, language);
+    if (recipient.empty())
         return;
     mail::queued_email out;
     out.kind = kind;
     out.user_id = user_id;
-    out.to = db::get<std::string>(reader[0], "email");
+    out.to = db::get<std::string>(recipient[0], "email");
     out.mailbox = input::normalize_mailbox(out.to);
     out.source = source;
-    out.language = db::get<std::string>(reader[0], "language");
+    out.language = db::get<std::string>(recipient[0], "language");
     const auto id = base::to_string(out.id);
     if (token)
         out.secret_ciphertext = keys.encrypt(email_encryption_context(id), *token);
@@ -49,23 +50,23 @@ void queue_account_email(db::transaction& tx, const base::keyring& keys, const b
     mail::enqueue(tx, out);
 }
 
-void queue_credential_email(db::transaction& tx, const base::keyring& keys, const email_recipient& to,
+void queue_credential_email(db::transaction& tx, const base::keyring& keys, const email_recipient& recipient,
     const std::string& kind, const base::secret& token, const std::string& source,
     const std::optional<std::string>& language)
 {
-    queue_account_email(tx, keys, to.user_id.value_or(base::uuid{}),
-        to.can_sign_in ? kind : "email_unconfirmed", to.can_sign_in ? std::optional(token) : std::nullopt,
-        std::nullopt, language, source);
+    queue_account_email(tx, keys, recipient.user_id.value_or(base::uuid{}),
+        recipient.can_sign_in ? kind : "email_unconfirmed",
+        recipient.can_sign_in ? std::optional(token) : std::nullopt, std::nullopt, language, source);
 }
 
-void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const std::string& to,
+void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const std::string& address,
     const std::string& language, const base::secret& secret, const std::string& source,
     base::time_point code_expires_at, const char* kind)
 {
     mail::queued_email out;
     out.kind = kind;
-    out.to = to;
-    out.mailbox = input::normalize_mailbox(to);
+    out.to = address;
+    out.mailbox = input::normalize_mailbox(address);
     out.source = source;
     out.language = language;
     const auto id = base::to_string(out.id);

@@ -11,7 +11,9 @@ namespace {
 
 bool is_scope_usable_by_team(std::string_view scope, const team_rights& teams)
 {
-    const auto holds = [&](right needed) { return rights_of({}, {}, teams, needed).is_staff(); };
+    const auto holds = [&](right required_right) {
+        return rights_of({}, {}, teams, required_right).is_staff();
+    };
     // web-gateway's own routes are in routes.cpp, not in its slice.json.
     if ((scope == api_scope::read && holds(right::member)) ||
         (scope == api_scope::grants && holds(right::students)) ||

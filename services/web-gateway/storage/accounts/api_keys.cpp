@@ -71,7 +71,7 @@ request_error key_limit_error()
     request_error out(error_kind::conflict, slug::too_many_keys,
         "The limit of " + limit + " API keys has been reached. Revoke one first.", "name");
     out.set_user_message(
-        {std::string(texts::say("You already have {n} API keys. Revoke one first.")), {{"n", limit}}});
+        {std::string(texts::msg("You already have {n} API keys. Revoke one first.")), {{"n", limit}}});
     return out;
 }
 
@@ -82,7 +82,7 @@ void create_api_key(db::transaction& tx, const actor& by, const new_api_key& key
     tx.exec(lock_owner, key.user_id);
     if (db::get<int>(tx.exec(count_keys, key.user_id)[0], "keys") >= max_api_keys)
         throw key_limit_error();
-    queue_security_alert(tx, key.user_id, security_change::changed, texts::say("API key created: {name}"),
+    queue_security_alert(tx, key.user_id, security_change::changed, texts::msg("API key created: {name}"),
         {{"name", key.name}});
     const std::vector<std::string> scopes(key.scopes.begin(), key.scopes.end());
     tx.exec(insert_key, key.key_id, key.user_id, key.name, key.hint, db::bytea_param(key.key_hash), scopes,
@@ -127,7 +127,7 @@ std::optional<api_key_owner> find_api_key(db::transaction& tx, const std::string
     out.key_id = db::get<base::uuid>(rows[0], "key_id");
     out.scopes = read_scopes(rows[0]);
     out.should_record_use = db::get<bool>(rows[0], "news");
-    out.who = read_authenticated_user(rows[0]);
+    out.user = read_authenticated_user(rows[0]);
     return out;
 }
 
@@ -138,17 +138,17 @@ void record_api_key_used(db::transaction& tx, const base::uuid& key_id)
 
 int notify_expiring_api_keys(db::transaction& tx)
 {
-    using texts::say;
+    using texts::msg;
     for (const auto& row : tx.exec(mark_expiring)) {
         events::notification_requested notification(events::sender::school(),
             db::get<base::uuid>(row, "user_id"),
             "api_key_ends/" + base::to_string(db::get<base::uuid>(row, "key_id")),
-            say("Your API key expires soon"),
-            say("“{name}” expires {when}. Create a new key and update the application that uses it."),
+            msg("Your API key expires soon"),
+            msg("“{name}” expires {when}. Create a new key and update the application that uses it."),
             {{"name", db::get<std::string>(row, "name")}});
         notification.times = {{"when", db::get<base::time_point>(row, "expires_at")}};
         notification.until = db::get<base::time_point>(row, "expires_at");
-        notification.set_link("/profile/api-keys", say("Manage API keys"));
+        notification.set_link("/profile/api-keys", msg("Manage API keys"));
         outbox::add(tx, service_name, notification);
     }
     return db::get<int>(tx.exec(count_expiring)[0], "keys");

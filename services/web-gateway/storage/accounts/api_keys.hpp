@@ -58,7 +58,7 @@ struct api_key_owner
     base::uuid key_id{};
     std::set<std::string, std::less<>> scopes;
     bool should_record_use = false;
-    authenticated_user who;
+    authenticated_user user;
 };
 // One statement. Nothing for a key that is unknown, revoked or expired.
 std::optional<api_key_owner> find_api_key(db::transaction& tx, const std::string& key_hash);

@@ -27,9 +27,9 @@ struct authenticated_user
     bool has_factor = false;   // has a second factor
     bool has_telegram = false; // has linked a Telegram account; only find_authenticated_user() sets it
 
-    site::staff_rights permissions(site::right needed) const
+    site::staff_rights permissions(site::right required_right) const
     {
-        return site::rights_of(roles, authors_of, teams, needed);
+        return site::rights_of(roles, authors_of, teams, required_right);
     }
     void clear_permissions()
     {

@@ -20,11 +20,11 @@ constexpr db::statement lock_address{
 email_account_match match_account_by_email(db::transaction& tx, const std::string& email)
 {
     tx.exec(lock_address, address_locks, email);
-    const auto to = find_email_recipient(tx, email);
-    if (!to.user_id)
+    const auto recipient = find_email_recipient(tx, email);
+    if (!recipient.user_id)
         return {};
-    if (to.can_sign_in || is_unclaimed_account(tx, *to.user_id))
-        return {email_match_status::can_sign_in, *to.user_id};
+    if (recipient.can_sign_in || is_unclaimed_account(tx, *recipient.user_id))
+        return {email_match_status::can_sign_in, *recipient.user_id};
     return {
         is_email_available(tx, email) ? email_match_status::is_unverified : email_match_status::is_reserved};
 }
@@ -32,7 +32,7 @@ email_account_match match_account_by_email(db::transaction& tx, const std::strin
 base::uuid find_or_create_by_email(db::transaction& tx, const base::keyring& keys, actor by,
     const std::string& email, const email_account_match& found, const std::string& language)
 {
-    by.who = "sign-in/email";
+    by.principal = "sign-in/email";
     auto id = found.user_id;
     if (found.status != email_match_status::can_sign_in) {
         release_email(tx, email);

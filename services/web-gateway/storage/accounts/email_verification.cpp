@@ -36,7 +36,7 @@ constexpr db::statement select_recipient{"accounts.select_recipient", R"(
       and ($2::uuid is null or u.id = $2)
     order by u.email_verified_at is null, u.has_duplicate_email, u.email_sign_in_disabled_at is not null, u.id limit 1)"};
 
-constexpr db::statement select_firm_holder{"accounts.select_firm_holder", R"(
+constexpr db::statement select_permanent_holder{"accounts.select_permanent_holder", R"(
     select from accounts.users u where lower(email) = lower($1) and not has_duplicate_email and id is distinct from $2
       and (email_verified_at is not null or exists (select from accounts.v_roles r where r.user_id = u.id)
         or (email_sign_in_disabled_at is null and not accounts.acts_as_author(created_by))))"};
@@ -90,9 +90,9 @@ std::optional<std::string> consume_email_link(
 }
 
 email_recipient find_email_recipient(
-    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& only)
+    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& only_user_id)
 {
-    const auto row = tx.exec(select_recipient, email, only)[0];
+    const auto row = tx.exec(select_recipient, email, only_user_id)[0];
     email_recipient out;
     out.user_id = db::get_optional<base::uuid>(row, "id");
     out.is_verified = db::get<bool>(row, "is_verified");
@@ -104,16 +104,18 @@ email_recipient find_email_recipient(
     return out;
 }
 
-bool is_email_available(db::transaction& tx, const std::string& email, const std::optional<base::uuid>& to)
+bool is_email_available(
+    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& claimant_id)
 {
-    return tx.exec(select_firm_holder, email, to).empty();
+    return tx.exec(select_permanent_holder, email, claimant_id).empty();
 }
 
-bool release_email(db::transaction& tx, const std::string& email, const std::optional<base::uuid>& to)
+bool release_email(
+    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& claimant_id)
 {
-    if (!is_email_available(tx, email, to))
+    if (!is_email_available(tx, email, claimant_id))
         return false;
-    tx.exec(update_released, email, to);
+    tx.exec(update_released, email, claimant_id);
     return true;
 }
 

@@ -37,15 +37,16 @@ struct email_recipient
     // The account that the email's link or code is for; the nil ID if there is none.
     base::uuid sign_in_user_id() const { return can_sign_in ? *user_id : base::uuid{}; }
 };
-// Runs the same statements whether or not an account has the address. `only`: look at this account alone.
+// Runs the same statements whether or not an account has the address. `only_user_id`: look at this account alone.
 email_recipient find_email_recipient(
-    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& only = {});
+    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& only_user_id = {});
 
 // Whether an owner who verifies the address may have it: no account holds it, or only because an author entered it.
 bool is_email_available(
-    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& to = {});
+    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& claimant_id = {});
 // If so, frees the address for that owner and returns true. The account that held the address goes on showing it.
-bool release_email(db::transaction& tx, const std::string& email, const std::optional<base::uuid>& to = {});
+bool release_email(
+    db::transaction& tx, const std::string& email, const std::optional<base::uuid>& claimant_id = {});
 
 // These two are steps of apply_ownership_proof. disable_email_sign_in returns false if there was nothing to disable.
 void mark_email_verified(db::transaction& tx, const base::uuid& user_id);

@@ -30,10 +30,10 @@ constexpr db::statement copy_stepik_links{"accounts.copy_stepik_links", R"(
 void notify_of_moved_videos(db::transaction& tx, const base::uuid& user_id)
 {
     events::notification_requested notification(events::sender::reply(), user_id,
-        "stepik-moved/" + base::to_string(base::new_uuid()), texts::say("Your Stepik videos have moved"),
-        texts::say(
+        "stepik-moved/" + base::to_string(base::new_uuid()), texts::msg("Your Stepik videos have moved"),
+        texts::msg(
             "The Stepik account that you had linked is now linked to another account here, and the videos that it earned have moved with it. Your purchases stay. Sign in with Stepik to watch those videos."));
-    notification.set_link("/help", texts::say("Get help"));
+    notification.set_link("/help", texts::msg("Get help"));
     outbox::add(tx, service_name, notification);
 }
 

@@ -78,14 +78,14 @@ struct linked_accounts
     std::set<identity_provider> unverified{}; // IDs that staff entered and nobody has verified
 
     bool is_verified(identity_provider provider) const { return !unverified.contains(provider); }
-    // Whether a verified account other than `without` signs the user in. An access code does not count: it ends when
+    // Whether a verified account other than `excluded` signs the user in. An access code does not count: it ends when
     // the first account is linked.
     bool can_sign_in_with(
-        const std::set<identity_provider>& on, std::optional<identity_provider> without = {}) const
+        const std::set<identity_provider>& enabled, std::optional<identity_provider> excluded = {}) const
     {
         bool out = false;
         for (const auto& [provider, subject] : subjects)
-            out = out || (provider != without && on.count(provider) > 0 && is_verified(provider));
+            out = out || (provider != excluded && enabled.count(provider) > 0 && is_verified(provider));
         return out;
     }
 };
@@ -93,15 +93,16 @@ struct linked_accounts
 linked_accounts read_linked_accounts(const pqxx::row& row)
 {
     linked_accounts out;
-    const auto take = [&](identity_provider provider, const char* column, const char* shown) {
+    const auto read_provider = [&](identity_provider provider, const char* column, const char* display_name) {
         if (auto subject = db::get_optional<std::string>(row, column)) {
-            out.display_names[provider] = shown == nullptr ? *subject : db::get<std::string>(row, shown);
+            out.display_names[provider] =
+                display_name == nullptr ? *subject : db::get<std::string>(row, display_name);
             out.subjects[provider] = std::move(*subject);
         }
     };
-    take(identity_provider::google, "google_sub", "google_email");
-    take(identity_provider::telegram, "telegram_id", "telegram_username");
-    take(identity_provider::stepik, "stepik_user_id", nullptr);
+    read_provider(identity_provider::google, "google_sub", "google_email");
+    read_provider(identity_provider::telegram, "telegram_id", "telegram_username");
+    read_provider(identity_provider::stepik, "stepik_user_id", nullptr);
     if (!db::get<bool>(row, "is_stepik_verified"))
         out.unverified.insert(identity_provider::stepik);
     if (!db::get<bool>(row, "is_telegram_verified"))
@@ -121,19 +122,19 @@ linked_accounts lock_linked_accounts(db::transaction& tx, const base::uuid& user
 // Several accounts may have one address, and an email opens only one of them.
 bool can_sign_in_by_email(db::transaction& tx, const base::uuid& user_id)
 {
-    const auto to = find_email_recipient(tx, find_user(tx, user_id).value().email);
-    return to.user_id == user_id && to.is_verified;
+    const auto recipient = find_email_recipient(tx, find_user(tx, user_id).value().email);
+    return recipient.user_id == user_id && recipient.is_verified;
 }
 
 void store_identity(db::transaction& tx, const base::uuid& user_id, identity_provider provider,
-    const std::optional<std::string>& subject, const std::string& shown)
+    const std::optional<std::string>& subject, const std::string& display_name)
 {
     switch (provider) {
     case identity_provider::google:
-        tx.exec(update_google, user_id, subject, shown);
+        tx.exec(update_google, user_id, subject, display_name);
         break;
     case identity_provider::telegram:
-        tx.exec(update_telegram, user_id, subject, shown);
+        tx.exec(update_telegram, user_id, subject, display_name);
         break;
     case identity_provider::stepik:
         remember_unverified_stepik_id(tx, user_id);
@@ -150,19 +151,19 @@ nlohmann::json identity_audit_json(identity_provider provider, const std::string
     return {{"method", name_of(provider)}, {"subject", subject}};
 }
 
-void clear_unverified_identity(
-    db::transaction& tx, const actor& by, const identity& who, const std::optional<base::uuid>& keeps)
+void clear_unverified_identity(db::transaction& tx, const actor& by, const identity& identity,
+    const std::optional<base::uuid>& kept_user_id)
 {
-    if (who.provider == identity_provider::google)
+    if (identity.provider == identity_provider::google)
         return; // Google accounts are never entered
-    const bool is_stepik = who.provider == identity_provider::stepik;
-    for (const auto& row :
-        tx.exec(is_stepik ? select_unverified_stepik : select_unverified_telegram, who.subject, keeps))
+    const bool is_stepik = identity.provider == identity_provider::stepik;
+    for (const auto& row : tx.exec(is_stepik ? select_unverified_stepik : select_unverified_telegram,
+             identity.subject, kept_user_id))
     {
         const auto id = db::get<base::uuid>(row, "id");
-        store_identity(tx, id, who.provider, std::nullopt, "");
+        store_identity(tx, id, identity.provider, std::nullopt, "");
         write_audit(tx, by, "identity.unlink", audit_user_name(id),
-            identity_audit_json(who.provider, who.subject), nullptr);
+            identity_audit_json(identity.provider, identity.subject), nullptr);
         if (is_stepik)
             publish_account_linked(tx, by, id, std::nullopt);
     }
@@ -170,17 +171,17 @@ void clear_unverified_identity(
 
 } // namespace
 
-std::optional<base::uuid> find_identity_owner(db::transaction& tx, const identity& who)
+std::optional<base::uuid> find_identity_owner(db::transaction& tx, const identity& identity)
 {
     // Two identities that share these 32 bits wait for each other needlessly, which costs a millisecond.
     std::int32_t lock = 0;
-    const auto hash = base::sha256(std::string(name_of(who.provider)) + ":" + who.subject);
+    const auto hash = base::sha256(std::string(name_of(identity.provider)) + ":" + identity.subject);
     std::memcpy(&lock, hash.data(), sizeof lock);
     tx.exec(lock_identity, identity_locks, lock);
-    const auto& query = who.provider == identity_provider::google     ? select_google
-                        : who.provider == identity_provider::telegram ? select_telegram
-                                                                      : select_stepik;
-    return db::get_first<base::uuid>(tx.exec(query, who.subject), "id");
+    const auto& query = identity.provider == identity_provider::google     ? select_google
+                        : identity.provider == identity_provider::telegram ? select_telegram
+                                                                           : select_stepik;
+    return db::get_first<base::uuid>(tx.exec(query, identity.subject), "id");
 }
 
 void publish_account_linked(db::transaction& tx, const actor& by, const base::uuid& user_id,
@@ -197,102 +198,103 @@ void publish_account_linked(db::transaction& tx, const actor& by, const base::uu
     outbox::add(tx, service_name, linked, cause_of(by));
 }
 
-void clear_unverified_stepik_id(
-    db::transaction& tx, const actor& by, std::int64_t stepik_user_id, const std::optional<base::uuid>& keeps)
+void clear_unverified_stepik_id(db::transaction& tx, const actor& by, std::int64_t stepik_user_id,
+    const std::optional<base::uuid>& kept_user_id)
 {
-    identity who;
-    who.provider = identity_provider::stepik;
-    who.subject = std::to_string(stepik_user_id);
-    clear_unverified_identity(tx, by, who, keeps);
+    identity identity;
+    identity.provider = identity_provider::stepik;
+    identity.subject = std::to_string(stepik_user_id);
+    clear_unverified_identity(tx, by, identity, kept_user_id);
 }
 
 link_result link_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    const identity& who, ownership_proof shown, bool replaces)
+    const identity& identity, ownership_proof proof, bool replaces)
 {
-    auto owner = find_identity_owner(tx, who);
+    auto owner = find_identity_owner(tx, identity);
     if (!owner || *owner != user_id) {
-        clear_unverified_identity(tx, by, who, user_id);
-        owner = find_identity_owner(tx, who);
+        clear_unverified_identity(tx, by, identity, user_id);
+        owner = find_identity_owner(tx, identity);
     }
     std::optional<base::uuid> blank;
-    if (owner && *owner != user_id && who.provider == identity_provider::telegram &&
+    if (owner && *owner != user_id && identity.provider == identity_provider::telegram &&
         is_provisional_account(tx, *owner))
         blank.swap(owner);
     if (owner && *owner != user_id)
         return link_result::linked_to_other_user;
     const auto before = lock_linked_accounts(tx, user_id);
-    const auto other = before.subjects.find(who.provider);
-    const bool has_other = other != before.subjects.end() && other->second != who.subject;
-    shown.method = name_of(who.provider);
-    shown.emails.insert(shown.emails.end(), who.verified_emails.begin(), who.verified_emails.end());
-    shown.is_repeated = owner && before.is_verified(who.provider);
-    if (shown.is_repeated) {
-        apply_ownership_proof(tx, by, user_id, shown);
+    const auto other = before.subjects.find(identity.provider);
+    const bool has_other = other != before.subjects.end() && other->second != identity.subject;
+    proof.method = name_of(identity.provider);
+    proof.emails.insert(proof.emails.end(), identity.verified_emails.begin(), identity.verified_emails.end());
+    proof.is_repeated = owner && before.is_verified(identity.provider);
+    if (proof.is_repeated) {
+        apply_ownership_proof(tx, by, user_id, proof);
         return link_result::already_linked;
     }
-    if (has_other && before.is_verified(who.provider)) {
+    if (has_other && before.is_verified(identity.provider)) {
         if (!replaces)
             return link_result::has_another;
-        end_sessions_by_provider(tx, user_id, who.provider, shown.session_id);
+        end_sessions_by_provider(tx, user_id, identity.provider, proof.session_id);
     }
     if (blank)
         delete_provisional_account(tx, by, *blank, user_id);
     queue_security_alert(tx, user_id, has_other ? security_change::changed : security_change::added,
-        texts::say("Sign-in method added: {method} {account}"),
-        {{"method", std::string(title_of(who.provider))}, {"account", who.display_name}});
-    apply_ownership_proof(tx, by, user_id, shown);
-    store_identity(tx, user_id, who.provider, who.subject, who.display_name);
-    if (who.provider == identity_provider::stepik) // else staff would know the student only by their address
-        set_missing_name(
-            tx, by, user_id, who.first_name + (who.first_name.empty() ? "" : " ") + who.last_name);
+        texts::msg("Sign-in method added: {method} {account}"),
+        {{"method", std::string(title_of(identity.provider))}, {"account", identity.display_name}});
+    apply_ownership_proof(tx, by, user_id, proof);
+    store_identity(tx, user_id, identity.provider, identity.subject, identity.display_name);
+    if (identity.provider ==
+        identity_provider::stepik) // else staff would know the student only by their address
+        set_missing_name(tx, by, user_id,
+            identity.first_name + (identity.first_name.empty() ? "" : " ") + identity.last_name);
     write_audit(tx, by, "identity.link", audit_user_name(user_id),
-        has_other ? identity_audit_json(who.provider, other->second) : nlohmann::json(),
-        identity_audit_json(who.provider, who.subject));
-    if (who.provider !=
+        has_other ? identity_audit_json(identity.provider, other->second) : nlohmann::json(),
+        identity_audit_json(identity.provider, identity.subject));
+    if (identity.provider !=
         identity_provider::google) // a previously unverified Stepik ID now applies to more courses
         publish_account_linked(tx, by, user_id, find_user(tx, user_id)->stepik_user_id);
     return link_result::linked;
 }
 
 void link_imported_identity(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& identity)
 {
-    if (find_identity_owner(tx, who))
+    if (find_identity_owner(tx, identity))
         return;
-    clear_unverified_identity(tx, by, who, user_id);
-    store_identity(tx, user_id, who.provider, who.subject, who.display_name);
+    clear_unverified_identity(tx, by, identity, user_id);
+    store_identity(tx, user_id, identity.provider, identity.subject, identity.display_name);
     write_audit(tx, by, "identity.link", audit_user_name(user_id), nullptr,
-        identity_audit_json(who.provider, who.subject));
+        identity_audit_json(identity.provider, identity.subject));
 }
 
 unlink_result unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    identity_provider provider, const enabled_sign_in_methods& on, const base::uuid& keeps)
+    identity_provider provider, const enabled_sign_in_methods& enabled, const base::uuid& kept_session_id)
 {
     const auto before = lock_linked_accounts(tx, user_id);
-    const auto at = before.subjects.find(provider);
-    if (at == before.subjects.end())
+    const auto it = before.subjects.find(provider);
+    if (it == before.subjects.end())
         return unlink_result::not_linked;
-    const bool has_other_method = before.can_sign_in_with(on.providers, provider) ||
-                                  (on.password && before.has_password) ||
-                                  (on.email && can_sign_in_by_email(tx, user_id));
+    const bool has_other_method = before.can_sign_in_with(enabled.providers, provider) ||
+                                  (enabled.password && before.has_password) ||
+                                  (enabled.email && can_sign_in_by_email(tx, user_id));
     if (before.is_verified(provider) && !has_other_method)
         return unlink_result::last_method;
     queue_security_alert(tx, user_id, security_change::changed,
-        texts::say("Sign-in method removed: {method}"), {{"method", std::string(title_of(provider))}});
+        texts::msg("Sign-in method removed: {method}"), {{"method", std::string(title_of(provider))}});
     store_identity(tx, user_id, provider, std::nullopt, "");
-    const auto ended = end_sessions_by_provider(tx, user_id, provider, keeps);
+    const auto ended = end_sessions_by_provider(tx, user_id, provider, kept_session_id);
     write_audit(tx, by, "identity.unlink", audit_user_name(user_id),
-        identity_audit_json(provider, at->second), {{"sessions_ended", ended}});
+        identity_audit_json(provider, it->second), {{"sessions_ended", ended}});
     if (provider == identity_provider::stepik)
         publish_account_linked(tx, by, user_id, std::nullopt);
     return unlink_result::unlinked;
 }
 
 bool has_passwordless_method(
-    db::transaction& tx, const base::uuid& user_id, const enabled_sign_in_methods& on)
+    db::transaction& tx, const base::uuid& user_id, const enabled_sign_in_methods& enabled)
 {
-    return lock_linked_accounts(tx, user_id).can_sign_in_with(on.providers) ||
-           (on.email && can_sign_in_by_email(tx, user_id));
+    return lock_linked_accounts(tx, user_id).can_sign_in_with(enabled.providers) ||
+           (enabled.email && can_sign_in_by_email(tx, user_id));
 }
 
 std::map<identity_provider, std::string> list_identities(db::transaction& tx, const base::uuid& user_id)
@@ -322,25 +324,25 @@ void force_unlink_identity(
     db::transaction& tx, const actor& by, const base::uuid& user_id, identity_provider provider)
 {
     const auto before = lock_linked_accounts(tx, user_id);
-    const auto at = before.subjects.find(provider);
-    if (at == before.subjects.end())
+    const auto it = before.subjects.find(provider);
+    if (it == before.subjects.end())
         return;
     queue_security_alert(tx, user_id, security_change::changed,
-        texts::say("Sign-in method removed: {method}"), {{"method", std::string(title_of(provider))}});
+        texts::msg("Sign-in method removed: {method}"), {{"method", std::string(title_of(provider))}});
     if (provider == identity_provider::stepik)
         tx.exec(clear_verification, user_id);
     else
         store_identity(tx, user_id, provider, std::nullopt, "");
     write_audit(tx, by, "identity.unlink", audit_user_name(user_id),
-        identity_audit_json(provider, at->second), nullptr);
+        identity_audit_json(provider, it->second), nullptr);
 }
 
 std::optional<base::uuid> find_user_by_telegram_id(db::transaction& tx, std::int64_t telegram_id)
 {
-    identity who;
-    who.provider = identity_provider::telegram;
-    who.subject = std::to_string(telegram_id);
-    return find_identity_owner(tx, who);
+    identity identity;
+    identity.provider = identity_provider::telegram;
+    identity.subject = std::to_string(telegram_id);
+    return find_identity_owner(tx, identity);
 }
 
 } // namespace coursegate::web_gateway

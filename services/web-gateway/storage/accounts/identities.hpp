@@ -19,10 +19,10 @@
 
 namespace coursegate::web_gateway {
 
-// The user that `who` is linked to. Takes a lock: no other transaction links or signs in as `who` until this one ends.
+// The user that `identity` is linked to. Takes a lock: no other transaction links or signs in as `identity` until this one ends.
 // A Telegram ID that staff only entered has no owner until the person links it. An unverified Stepik ID has an owner,
 // but does not sign anybody in.
-std::optional<base::uuid> find_identity_owner(db::transaction& tx, const identity& who);
+std::optional<base::uuid> find_identity_owner(db::transaction& tx, const identity& identity);
 
 enum class link_result
 {
@@ -33,20 +33,20 @@ enum class link_result
 };
 // If any account has the ID unverified, it is removed there in favour of the person who verified the ID. A provisional
 // account gives its Telegram ID up, and ends (provisional_accounts.hpp). Linking is a proof, so it calls
-// apply_ownership_proof: `shown` says where it was shown, and gets its method and emails from `who`. With `replaces`,
+// apply_ownership_proof: `proof` says where it was shown, and gets its method and emails from `identity`. With `replaces`,
 // the new account also replaces the user's other account at this provider, and the sessions begun with that account
-// end, except the session of `shown`.
+// end, except the session of `proof`.
 link_result link_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    const identity& who, ownership_proof shown = {}, bool replaces = false);
+    const identity& identity, ownership_proof proof = {}, bool replaces = false);
 
 // For an account that this transaction has created, and an ID that the operator declares verified. Unlike a proof, it
 // revokes nothing and notifies nobody. Does nothing if another user has verified the ID.
 void link_imported_identity(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& who);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, const identity& identity);
 
-// Removes an unverified Stepik ID from the account where it was entered, unless that account is `keeps`.
+// Removes an unverified Stepik ID from the account where it was entered, unless that account is `kept_user_id`.
 void clear_unverified_stepik_id(db::transaction& tx, const actor& by, std::int64_t stepik_user_id,
-    const std::optional<base::uuid>& keeps = {});
+    const std::optional<base::uuid>& kept_user_id = {});
 
 // Publishes `account_linked`: grants may be waiting for the link. `merged_into`: the account that this one was
 // merged into.
@@ -67,13 +67,13 @@ struct enabled_sign_in_methods
     bool password = false;
     bool email = false; // counts if the user has verified the address
 };
-// Sessions begun through this provider end, except `keeps`.
+// Sessions begun through this provider end, except `kept_session_id`.
 unlink_result unlink_identity(db::transaction& tx, const actor& by, const base::uuid& user_id,
-    identity_provider provider, const enabled_sign_in_methods& on, const base::uuid& keeps);
+    identity_provider provider, const enabled_sign_in_methods& enabled, const base::uuid& kept_session_id);
 
 // Whether the user could sign in without a password, by a provider or an email.
 bool has_passwordless_method(
-    db::transaction& tx, const base::uuid& user_id, const enabled_sign_in_methods& on);
+    db::transaction& tx, const base::uuid& user_id, const enabled_sign_in_methods& enabled);
 
 // The linked accounts, each with a text to show. A Stepik ID that was only entered is included, because results count
 // by it.

@@ -91,8 +91,8 @@ void inherit_restrictions(db::transaction& tx, const base::uuid& user_id)
     if (former.empty())
         return;
     actor by;
-    by.who = "web-gateway";
-    by.why = texts::say("Staff locked this lesson in an earlier account of the student.");
+    by.principal = "web-gateway";
+    by.reason = texts::msg("Staff locked this lesson in an earlier account of the student.");
     for (const auto& r : tx.exec(copy_restrictions, user_id, former, latest)) {
         const auto course_id = db::get<std::int64_t>(r, "course_id");
         if (const auto lesson_id = db::get<std::int64_t>(r, "lesson_id"); lesson_id != 0)

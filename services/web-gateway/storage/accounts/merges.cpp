@@ -31,8 +31,8 @@ constexpr db::statement select_credentials{"accounts.select_credentials", R"(
     select email, email_verified_at, email_sign_in_disabled_at, has_duplicate_email, stepik_user_id,
       stepik_verified_at is not null as is_stepik_verified, stepik_id_scope_course_ids, telegram_id,
       telegram_username, telegram_verified_at is not null as is_telegram_verified, google_sub, google_email, phone,
-      accounts.has_signed_in(id) as has_come_in, accounts.acts_as_author(created_by) as is_authors,
-      array(select r.course_id from accounts.user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'author') as makers_courses,
+      accounts.has_signed_in(id) as has_signed_in, accounts.acts_as_author(created_by) as is_created_by_author,
+      array(select r.course_id from accounts.user_roles r where 'user/' || r.user_id = u.created_by and r.role = 'author') as creator_course_ids,
       exists (select from accounts.second_factors f where f.user_id = u.id and f.confirmed_at is not null) as has_factor,
       (select hash from accounts.password_hashes p where p.user_id = u.id) as password_hash,
       (select count(*) from accounts.sessions s where s.user_id = u.id and s.expires_at > now())::int as sessions
@@ -164,15 +164,15 @@ struct account_credentials
     std::optional<std::string> phone{};
     std::optional<std::string> password{};
     int sessions = 0;
-    bool has_come_in = false;
-    bool is_authors = false; // an author created the account
-    std::vector<std::int64_t> makers_courses{};
+    bool has_signed_in = false;
+    bool is_created_by_author = false; // an author created the account
+    std::vector<std::int64_t> creator_course_ids{};
     bool has_factor = false;
 };
 BOOST_DESCRIBE_STRUCT(account_credentials, (),
     (email, email_verified_at, email_sign_in_disabled_at, has_duplicate_email, is_stepik_verified,
         stepik_id_scope_course_ids, is_telegram_verified, telegram_username, google_email, phone, sessions,
-        has_come_in, is_authors, makers_courses, has_factor))
+        has_signed_in, is_created_by_author, creator_course_ids, has_factor))
 
 account_credentials load_credentials(db::transaction& tx, const base::uuid& id)
 {
@@ -188,22 +188,22 @@ account_credentials load_credentials(db::transaction& tx, const base::uuid& id)
 }
 
 // Decides for each value whether it moves or is dropped, records that in the plan, and leaves only moving values in
-// `theirs`.
+// the source's credentials.
 class field_merger
 {
 public:
     explicit field_merger(merge_plan& plan) : plan_(plan) {}
 
     template <class T>
-    void move_or_drop(
-        const char* word, const std::optional<T>& here, std::optional<T>& theirs, bool is_replaceable = false)
+    void move_or_drop(const char* word, const std::optional<T>& target_value, std::optional<T>& source_value,
+        bool is_replaceable = false)
     {
-        if (!theirs)
+        if (!source_value)
             return;
-        const bool moves = !here || is_replaceable;
+        const bool moves = !target_value || is_replaceable;
         (moves ? plan_.merged_fields : plan_.dropped_fields).emplace_back(word);
         if (!moves)
-            theirs.reset();
+            source_value.reset();
     }
 
 private:
@@ -220,63 +220,65 @@ void drop_method(merge_plan& plan, const char* name, std::optional<T>& method)
 // An author may have added a sign-in method, or the author's own address, to an account that the author
 // created. After a merge with an account that the student uses, that would open everything there. So the
 // student's own account stays, with only its own sign-in methods.
-void prevent_author_takeover(merge_plan& plan, const account_credentials& here, account_credentials& theirs)
+void prevent_author_takeover(
+    merge_plan& plan, const account_credentials& target_credentials, account_credentials& source_credentials)
 {
-    if (here.is_authors && theirs.has_come_in) {
-        input::error_message why;
-        why.text =
-            theirs.is_authors && here.has_come_in
-                ? texts::say(
+    if (target_credentials.is_created_by_author && source_credentials.has_signed_in) {
+        input::error_message message;
+        message.text =
+            source_credentials.is_created_by_author && target_credentials.has_signed_in
+                ? texts::msg(
                       "Both accounts were created by an author and are in use. Ask an admin to merge them.")
-                : texts::say(
+                : texts::msg(
                       "This account was created by an author, and the student uses the other one. Merge them "
                       "from the page of the other account.");
-        request_error error(error_kind::conflict, slug::forbidden, why.in_english(), "from");
-        error.set_user_message(why);
+        request_error error(error_kind::conflict, slug::forbidden, message.in_english(), "from");
+        error.set_user_message(message);
         throw error;
     }
-    if (!theirs.is_authors || !here.has_come_in)
+    if (!source_credentials.is_created_by_author || !target_credentials.has_signed_in)
         return;
-    drop_method(plan, "email", theirs.email);
-    drop_method(plan, "phone", theirs.phone);
-    drop_method(plan, "google", theirs.google);
-    if (theirs.is_telegram_verified)
-        drop_method(plan, "telegram", theirs.telegram);
+    drop_method(plan, "email", source_credentials.email);
+    drop_method(plan, "phone", source_credentials.phone);
+    drop_method(plan, "google", source_credentials.google);
+    if (source_credentials.is_telegram_verified)
+        drop_method(plan, "telegram", source_credentials.telegram);
     // The Stepik ID moves as an unverified ID entered by the author: its results count, and it signs nobody in.
-    if (std::exchange(theirs.is_stepik_verified, false))
-        theirs.stepik_id_scope_course_ids = theirs.makers_courses;
+    if (std::exchange(source_credentials.is_stepik_verified, false))
+        source_credentials.stepik_id_scope_course_ids = source_credentials.creator_course_ids;
 }
 
 // The Stepik ID still counts for progress, but signs nobody in.
-void keep_only_telegram(merge_plan& plan, account_credentials& theirs)
+void keep_only_telegram(merge_plan& plan, account_credentials& source_credentials)
 {
-    drop_method(plan, "email", theirs.email); // and with it the password
-    drop_method(plan, "phone", theirs.phone);
-    drop_method(plan, "google", theirs.google);
-    if (std::exchange(theirs.is_stepik_verified, false))
+    drop_method(plan, "email", source_credentials.email); // and with it the password
+    drop_method(plan, "phone", source_credentials.phone);
+    drop_method(plan, "google", source_credentials.google);
+    if (std::exchange(source_credentials.is_stepik_verified, false))
         plan.dropped_fields.emplace_back("stepik");
 }
 
-// What moves is left in `theirs`.
-void plan_credential_moves(merge_plan& plan, const account_credentials& here, account_credentials& theirs)
+// What moves is left in `source_credentials`.
+void plan_credential_moves(
+    merge_plan& plan, const account_credentials& target_credentials, account_credentials& source_credentials)
 {
     field_merger merger(plan);
-    merger.move_or_drop("email", here.email, theirs.email);
-    merger.move_or_drop(
-        "stepik", here.stepik, theirs.stepik, !here.is_stepik_verified && theirs.is_stepik_verified);
-    merger.move_or_drop("telegram", here.telegram, theirs.telegram,
-        !here.is_telegram_verified && theirs.is_telegram_verified);
-    merger.move_or_drop("google", here.google, theirs.google);
-    merger.move_or_drop("phone", here.phone, theirs.phone);
+    merger.move_or_drop("email", target_credentials.email, source_credentials.email);
+    merger.move_or_drop("stepik", target_credentials.stepik, source_credentials.stepik,
+        !target_credentials.is_stepik_verified && source_credentials.is_stepik_verified);
+    merger.move_or_drop("telegram", target_credentials.telegram, source_credentials.telegram,
+        !target_credentials.is_telegram_verified && source_credentials.is_telegram_verified);
+    merger.move_or_drop("google", target_credentials.google, source_credentials.google);
+    merger.move_or_drop("phone", target_credentials.phone, source_credentials.phone);
     // A password moves only with its email, and never if it had a second factor, because the factor does not move.
-    if (theirs.email && !theirs.has_factor)
-        merger.move_or_drop("password", here.password, theirs.password);
-    else if (std::exchange(theirs.password, std::nullopt))
+    if (source_credentials.email && !source_credentials.has_factor)
+        merger.move_or_drop("password", target_credentials.password, source_credentials.password);
+    else if (std::exchange(source_credentials.password, std::nullopt))
         plan.dropped_fields.emplace_back("password");
 }
 
 merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const base::uuid& source,
-    merge_authority authority, account_credentials& theirs)
+    merge_authority authority, account_credentials& source_credentials)
 {
     if (target == source)
         throw invalid("from", "An account cannot be merged with itself.");
@@ -289,14 +291,14 @@ merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const
     merge_plan out;
     out.target = *find_user(tx, target);
     out.source = *find_user(tx, source);
-    theirs = load_credentials(tx, source);
-    out.sessions = theirs.sessions;
+    source_credentials = load_credentials(tx, source);
+    out.sessions = source_credentials.sessions;
     const auto here = load_credentials(tx, target);
     if (authority == merge_authority::telegram)
-        keep_only_telegram(out, theirs);
+        keep_only_telegram(out, source_credentials);
     if (authority == merge_authority::author)
-        prevent_author_takeover(out, here, theirs);
-    plan_credential_moves(out, here, theirs);
+        prevent_author_takeover(out, here, source_credentials);
+    plan_credential_moves(out, here, source_credentials);
     const auto changes = tx.exec(select_lesson_changes, target, source)[0];
     out.lessons_unlocked = db::get<int>(changes, "lessons_unlocked");
     out.lessons_locked = db::get<int>(changes, "lessons_locked");
@@ -322,18 +324,18 @@ void move_settings(db::transaction& tx, const base::uuid& target, const base::uu
 merge_plan plan_merge(
     db::transaction& tx, const base::uuid& target, const base::uuid& source, merge_authority authority)
 {
-    account_credentials theirs;
-    return build_merge_plan(tx, target, source, authority, theirs);
+    account_credentials source_credentials;
+    return build_merge_plan(tx, target, source, authority, source_credentials);
 }
 
 merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid& target_id,
     const base::uuid& source, merge_authority authority)
 {
-    account_credentials theirs;
-    auto out = build_merge_plan(tx, target_id, source, authority, theirs);
-    for (const auto& whose : {target_id, source}) // notify the previous addresses of both accounts
+    account_credentials source_credentials;
+    auto out = build_merge_plan(tx, target_id, source, authority, source_credentials);
+    for (const auto& user_id : {target_id, source}) // notify the previous addresses of both accounts
         queue_security_alert(
-            tx, whose, security_change::changed, texts::say("Your two accounts were merged"));
+            tx, user_id, security_change::changed, texts::msg("Your two accounts were merged"));
     inherit_stepik_links(tx, target_id, source);
     tx.exec(move_manual_requests, target_id, source);
     tx.exec(record_own_plays, target_id);
@@ -349,16 +351,18 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
     else
         move_settings(tx, target_id, source);
     auto emptying = by;
-    emptying.why = texts::say("The account was merged into another account.");
+    emptying.reason = texts::msg("The account was merged into another account.");
     anonymize_account(tx, emptying, source); // first, to free its IDs for the target account
     tx.exec(record_merged, source, target_id);
-    tx.exec(move_credentials, target_id, theirs.email, theirs.stepik, theirs.is_stepik_verified,
-        theirs.telegram, theirs.telegram_username, theirs.google, theirs.google_email, theirs.phone,
-        out.source.first_name, out.source.last_name, theirs.stepik_id_scope_course_ids,
-        theirs.is_telegram_verified, theirs.email_verified_at, theirs.email_sign_in_disabled_at,
-        theirs.has_duplicate_email);
-    if (theirs.password)
-        tx.exec(move_password, target_id, *theirs.password);
+    tx.exec(move_credentials, target_id, source_credentials.email, source_credentials.stepik,
+        source_credentials.is_stepik_verified, source_credentials.telegram,
+        source_credentials.telegram_username, source_credentials.google, source_credentials.google_email,
+        source_credentials.phone, out.source.first_name, out.source.last_name,
+        source_credentials.stepik_id_scope_course_ids, source_credentials.is_telegram_verified,
+        source_credentials.email_verified_at, source_credentials.email_sign_in_disabled_at,
+        source_credentials.has_duplicate_email);
+    if (source_credentials.password)
+        tx.exec(move_password, target_id, *source_credentials.password);
     if (has_permanent_sign_in_method(tx, target_id))
         revoke_access_code(tx, target_id);
     const auto target = audit_user_name(target_id);
@@ -367,7 +371,7 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
         tx, by, "user.merge", target, nullptr, {{"from", other}, {"merged_fields", out.merged_fields}});
     write_audit(tx, by, "user.merge", other, nullptr, {{"into", target}});
     // Mark the target account as used, so that nobody can claim it as if it were new.
-    if (theirs.has_come_in)
+    if (source_credentials.has_signed_in)
         write_audit(tx, by, "identity.link", target, nullptr, {{"method", "merge"}, {"subject", other}});
     publish_account_linked(tx, by, source, std::nullopt, target_id);
     publish_account_linked(tx, by, target_id, find_user(tx, target_id)->stepik_user_id);

@@ -42,7 +42,7 @@ enum class merge_authority
 merge_plan plan_merge(
     db::transaction& tx, const base::uuid& target, const base::uuid& source, merge_authority authority);
 
-// Returns what was done. `by.why` says why.
+// Returns what was done. `by.reason` says why.
 merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid& target_id,
     const base::uuid& source, merge_authority authority);
 

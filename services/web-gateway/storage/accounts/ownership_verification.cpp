@@ -32,16 +32,16 @@ struct ownership
     std::optional<base::time_point> email_verified_at{};
     bool has_owner = false; // somebody has verified something for the account
     bool has_role = false;
-    bool is_by_staff = false;  // staff made the account
-    bool is_by_author = false; // an author did
-    bool has_rivals = false;   // there are courses here that are not that author's
-    std::string signed_in_by;  // the method by which the session began; empty: there is no session
+    bool is_by_staff = false;               // staff made the account
+    bool is_by_author = false;              // an author did
+    bool has_other_authors_courses = false; // there are courses here that are not that author's
+    std::string signed_in_by; // the method by which the session began; empty: there is no session
     std::optional<base::time_point> since{};   // when it began
     std::optional<std::string> delegated_by{}; // the author who issued the session or the link
 };
 BOOST_DESCRIBE_STRUCT(ownership, (),
-    (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_rivals, signed_in_by,
-        since, delegated_by))
+    (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_other_authors_courses,
+        signed_in_by, since, delegated_by))
 
 constexpr db::statement select_ownership{"accounts.select_ownership", R"(
     select u.email, u.email_verified_at,
@@ -49,7 +49,7 @@ constexpr db::statement select_ownership{"accounts.select_ownership", R"(
       exists (select from accounts.v_roles r where r.user_id = u.id) as has_role,
       coalesce(u.created_by, '') not like 'sign-in/%' as is_by_staff, accounts.acts_as_author(u.created_by) as is_by_author,
       exists (select from catalog.courses c where not exists (select from accounts.user_roles r
-        where 'user/' || r.user_id = u.created_by and r.course_id = c.course_id)) as has_rivals,
+        where 'user/' || r.user_id = u.created_by and r.course_id = c.course_id)) as has_other_authors_courses,
       case when s.signed_in_by in ('mini_app', 'bot_link') then 'telegram' else coalesce(s.signed_in_by, '') end as signed_in_by,
       s.created_at as since, coalesce(s.delegated_by, case when accounts.is_only_author($3) then $3 end) as delegated_by
     from accounts.users u left join accounts.sessions s on s.session_id = $2 and s.user_id = u.id
@@ -109,7 +109,8 @@ bool author_may_have_access(const ownership& before, const ownership_proof& proo
     if (before.delegated_by)
         return true;
     // A verified Stepik ID exposes every course of its owner, however the owner signed in.
-    const bool widens = proof.method == name_of(identity_provider::stepik) && before.has_rivals;
+    const bool widens =
+        proof.method == name_of(identity_provider::stepik) && before.has_other_authors_courses;
     return before.is_by_author && !proof.is_by_own_link &&
            (!before.has_owner || is_staff_issued(before, proof) || widens);
 }
@@ -120,7 +121,7 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
 {
     const auto notify = [&] {
         queue_security_alert(tx, user_id, security_change::changed,
-            texts::say("A new sign-in method was added. Previous methods, which others may have set up, were "
+            texts::msg("A new sign-in method was added. Previous methods, which others may have set up, were "
                        "removed"));
     };
     // The previous owner is notified at their previous contact details.

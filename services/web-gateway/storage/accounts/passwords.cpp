@@ -45,7 +45,7 @@ constexpr db::statement delete_reset_links{"accounts.delete_reset_links", R"(wit
 
 constexpr db::statement upsert_hash{"accounts.upsert_hash",
     "insert into accounts.password_hashes (user_id, hash) values ($1, $2)"
-    " on conflict (user_id) do update set hash = $2, set_at = now() returning xmax <> 0 as had_one"};
+    " on conflict (user_id) do update set hash = $2, set_at = now() returning xmax <> 0 as had_password"};
 
 constexpr db::statement lock_password_owner{
     "accounts.lock_password_owner", "select 1 from accounts.users where id = $1 for update"};
@@ -119,25 +119,25 @@ void set_password(db::transaction& tx, const actor& by, const base::uuid& user_i
 {
     const bool changes = password_hash_of(tx, user_id).has_value();
     queue_security_alert(tx, user_id, changes ? security_change::changed : security_change::added,
-        changes ? texts::say("Password changed") : texts::say("Password set"));
-    const bool had_one = db::get<bool>(tx.exec(upsert_hash, user_id, hash)[0], "had_one");
-    write_audit(
-        tx, by, had_one ? "password.change" : "password.set", audit_user_name(user_id), nullptr, nullptr);
+        changes ? texts::msg("Password changed") : texts::msg("Password set"));
+    const bool had_password = db::get<bool>(tx.exec(upsert_hash, user_id, hash)[0], "had_password");
+    write_audit(tx, by, had_password ? "password.change" : "password.set", audit_user_name(user_id), nullptr,
+        nullptr);
     revoke_access_code(tx, user_id);
     end_all_sessions(tx, by, user_id);
 }
 
-remove_password_result remove_password(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::function<bool()>& others)
+remove_password_result remove_password(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    const std::function<bool()>& has_other_method)
 {
     // Lock the user: if two methods are removed at once, the second removal must see that its method is the
     // last.
     tx.exec(lock_password_owner, user_id);
     if (!password_hash_of(tx, user_id))
         return remove_password_result::not_set;
-    if (!others())
+    if (!has_other_method())
         return remove_password_result::last_method;
-    queue_security_alert(tx, user_id, security_change::changed, texts::say("Password removed"));
+    queue_security_alert(tx, user_id, security_change::changed, texts::msg("Password removed"));
     tx.exec(delete_hash, user_id);
     tx.exec(delete_reset_links, user_id);
     const auto ended = static_cast<int>(tx.exec(end_password_sessions, user_id).affected_rows());

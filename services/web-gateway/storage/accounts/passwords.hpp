@@ -55,9 +55,9 @@ enum class remove_password_result
     not_set,
     last_method, // it is the user's only sign-in method: nothing changed
 };
-// `others` says whether another sign-in method exists; it is called with the user's row locked.
-remove_password_result remove_password(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::function<bool()>& others);
+// `has_other_method` says whether another sign-in method exists; it is called with the user's row locked.
+remove_password_result remove_password(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    const std::function<bool()>& has_other_method);
 
 // Removes the password without any check: for users who leave, or who get other sign-in methods.
 void force_remove_password(db::transaction& tx, const base::uuid& user_id);

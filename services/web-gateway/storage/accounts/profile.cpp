@@ -356,16 +356,16 @@ void delete_account(db::transaction& tx, actor by, const base::uuid& user_id)
     if (tx.exec(select_for_deletion, user_id).empty())
         return;         // another tab has just deleted it
     by.address.clear(); // do not store the address of a person who leaves
-    const bool is_by_others = by.why.has_value();
+    const bool is_by_others = by.reason.has_value();
     if (!is_by_others)
-        by.why = texts::say("The account was deleted by its owner.");
+        by.reason = texts::msg("The account was deleted by its owner.");
     retain_restrictions(tx, user_id);
     tx.exec(record_left_chat, user_id);
     tx.exec(anonymize_import_rows, user_id);
     tx.exec(delete_events, user_id);
     auto closing = by;
     if (is_by_others) // their reason may describe the person
-        closing.why = texts::say("The account was deleted.");
+        closing.reason = texts::msg("The account was deleted.");
     const auto gone = anonymize_account(tx, closing, user_id);
     write_audit(tx, by, "user.delete", audit_user_name(user_id), nullptr,
         {{"lessons_locked", gone.lessons}, {"sessions_ended", gone.sessions}});

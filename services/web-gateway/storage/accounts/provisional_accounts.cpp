@@ -34,17 +34,17 @@ constexpr db::statement select_left_since{"accounts.select_left_since",
 base::uuid create_provisional_account(db::transaction& tx, const base::keyring& keys, actor by,
     const telegram_user& person, const std::string& mail_domain)
 {
-    by.who = mini_app_actor;
-    identity who;
-    who.provider = identity_provider::telegram;
-    who.subject = std::to_string(person.id);
-    who.display_name = person.username;
+    by.principal = mini_app_actor;
+    identity identity;
+    identity.provider = identity_provider::telegram;
+    identity.subject = std::to_string(person.id);
+    identity.display_name = person.username;
     new_user params;
     params.first_name = person.first_name;
     params.last_name = person.last_name;
     params.locale = person.language;
-    const auto id = sign_up_user(tx, keys, by, params, {{}, "telegram-" + who.subject, mail_domain});
-    link_identity(tx, by, id, who);
+    const auto id = sign_up_user(tx, keys, by, params, {{}, "telegram-" + identity.subject, mail_domain});
+    link_identity(tx, by, id, identity);
     return id;
 }
 
@@ -62,7 +62,7 @@ std::optional<base::uuid> find_permanent_telegram_user(db::transaction& tx, std:
 void delete_provisional_account(
     db::transaction& tx, actor by, const base::uuid& blank, const base::uuid& target)
 {
-    by.why = texts::say("The owner already has an older account.");
+    by.reason = texts::msg("The owner already has an older account.");
     move_questions(tx, target, blank);
     move_settings(tx, target, blank);
     retain_restrictions(tx, blank); // it may have inherited some, which its Telegram ID passes on

@@ -105,7 +105,7 @@ std::vector<role_assignment> remove_role(
     require_user_exists(tx, user_id);
     if (role.course_id && !release_authored_courses(tx, user_id, role.course_id).empty())
         notify_former_author(tx, by, user_id, *role.course_id,
-            texts::say(
+            texts::msg(
                 "The course keeps its Stepik and Boomstream keys until an author replaces them. If they are yours and you revoke them earlier, its videos stop unlocking."));
     if (tx.exec(delete_role, user_id, role.role, role.course_id).affected_rows() > 0) {
         tx.exec(end_links_made_by, user_id);
@@ -129,10 +129,10 @@ std::vector<role_assignment> roles_of(db::transaction& tx, const base::uuid& use
 {
     std::vector<role_assignment> out;
     for (const auto& row : tx.exec(select_roles, user_id)) {
-        role_assignment one;
-        one.role = db::get<std::string>(row, "role");
-        one.course_id = db::get_optional<std::int64_t>(row, "course_id");
-        out.push_back(std::move(one));
+        role_assignment assignment;
+        assignment.role = db::get<std::string>(row, "role");
+        assignment.course_id = db::get_optional<std::int64_t>(row, "course_id");
+        out.push_back(std::move(assignment));
     }
     return out;
 }

@@ -67,9 +67,9 @@ std::optional<second_factor> load_second_factor(
     if (rows.empty())
         return std::nullopt;
     const auto row = base::to_string(user_id);
-    const auto box = db::get_bytes(rows[0], "secret_ciphertext");
-    auto secret = keys.decrypt(encryption_context(row), box);
-    if (!secret.has_value() && !box.empty()) // coursegate-ctl discard-secrets leaves it empty
+    const auto ciphertext = db::get_bytes(rows[0], "secret_ciphertext");
+    auto secret = keys.decrypt(encryption_context(row), ciphertext);
+    if (!secret.has_value() && !ciphertext.empty()) // coursegate-ctl discard-secrets leaves it empty
         throw std::runtime_error(
             "the two-factor secret of " + row + " could not be decrypted with SECRET_KEY");
     second_factor out;
@@ -82,10 +82,10 @@ std::optional<second_factor> load_second_factor(
 }
 
 base::secret pending_totp_secret(
-    db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const base::secret& otherwise)
+    db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const base::secret& fallback)
 {
     const auto row = base::to_string(user_id);
-    tx.exec(offer_factor, user_id, db::bytea_param(keys.encrypt(encryption_context(row), otherwise)));
+    tx.exec(offer_factor, user_id, db::bytea_param(keys.encrypt(encryption_context(row), fallback)));
     return load_second_factor(tx, keys, user_id)->secret;
 }
 
@@ -118,13 +118,13 @@ bool consume_recovery_code(
 }
 
 bool remove_second_factor(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view what)
+    db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view action)
 {
     const auto gone = tx.exec(delete_factor, user_id);
     tx.exec(delete_codes, user_id);
     const bool was_on = !gone.empty() && db::get<bool>(gone[0], "was_on");
     if (was_on)
-        write_audit(tx, by, what, audit_user_name(user_id), nullptr, nullptr);
+        write_audit(tx, by, action, audit_user_name(user_id), nullptr, nullptr);
     return was_on;
 }
 

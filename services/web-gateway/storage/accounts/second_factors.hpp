@@ -32,7 +32,7 @@ std::optional<second_factor> load_second_factor(
 // The secret shown during setup. It stays the same for an hour, because a person who reloads the page may have scanned
 // it already.
 base::secret pending_totp_secret(
-    db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const base::secret& otherwise);
+    db::transaction& tx, const base::keyring& keys, const base::uuid& user_id, const base::secret& fallback);
 
 void enable_second_factor(db::transaction& tx, const actor& by, const base::uuid& user_id, std::int64_t step);
 // Replaces the earlier codes.
@@ -44,10 +44,10 @@ bool consume_totp_step(db::transaction& tx, const base::uuid& user_id, std::int6
 bool consume_recovery_code(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const std::string& hmac);
 
-// False if the user had no second factor. `what`: "second_factor.disable" by the person, "second_factor.reset" by
+// False if the user had no second factor. `action`: "second_factor.disable" by the person, "second_factor.reset" by
 // an operator.
 bool remove_second_factor(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view what);
+    db::transaction& tx, const actor& by, const base::uuid& user_id, std::string_view action);
 
 // Records that the second factor was given in this session.
 void record_second_factor_passed(db::transaction& tx, const base::uuid& session_id);

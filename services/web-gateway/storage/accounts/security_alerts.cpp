@@ -44,13 +44,13 @@ constexpr db::statement clear_address{
 const db::due_condition security_alert_is_due{std::chrono::seconds(2),
     "(select min(due_at) from accounts.security_alerts where notified_at is null) <= now()"};
 
-void queue_security_alert(db::transaction& tx, const base::uuid& user_id, security_change how,
+void queue_security_alert(db::transaction& tx, const base::uuid& user_id, security_change kind,
     std::string_view text, const std::vector<std::pair<std::string, std::string>>& args)
 {
     nlohmann::json change{{"text", text}, {"with", nlohmann::json::object()}};
     for (const auto& [name, value] : args)
         change["with"][name] = value;
-    tx.exec(insert_notification, base::new_uuid(), user_id, change.dump(), how == security_change::changed);
+    tx.exec(insert_notification, base::new_uuid(), user_id, change.dump(), kind == security_change::changed);
 }
 
 bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys, bool mails)

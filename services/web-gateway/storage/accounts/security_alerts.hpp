@@ -21,8 +21,8 @@ enum class security_change
 };
 
 // Call it in the transaction of the change and before the change, so the notification goes to the person's previous
-// address. `text` comes from the catalogue, marked with say().
-void queue_security_alert(db::transaction& tx, const base::uuid& user_id, security_change how,
+// address. `text` comes from the catalogue, marked with msg().
+void queue_security_alert(db::transaction& tx, const base::uuid& user_id, security_change kind,
     std::string_view text, const std::vector<std::pair<std::string, std::string>>& args = {});
 
 // Hands the oldest due notification to the mail queue or to the bot. False: none is due. After a crash before COMMIT

@@ -54,15 +54,15 @@ bool has_other_account(db::transaction& tx, const base::uuid& user_id, const std
         [&](const base::uuid& other) { return can_merge_while_linking(tx, user_id, other); });
 }
 
-bool can_merge_while_linking(db::transaction& tx, const base::uuid& one, const base::uuid& other)
+bool can_merge_while_linking(db::transaction& tx, const base::uuid& first_id, const base::uuid& second_id)
 {
-    return !tx.exec(select_mergeable, one, other).empty() && !is_in_any_team(tx, one) &&
-           !is_in_any_team(tx, other);
+    return !tx.exec(select_mergeable, first_id, second_id).empty() && !is_in_any_team(tx, first_id) &&
+           !is_in_any_team(tx, second_id);
 }
 
-base::uuid choose_merge_target(db::transaction& tx, const base::uuid& one, const base::uuid& other)
+base::uuid choose_merge_target(db::transaction& tx, const base::uuid& first_id, const base::uuid& second_id)
 {
-    return db::get<base::uuid>(tx.exec(select_merge_target, one, other)[0], "id");
+    return db::get<base::uuid>(tx.exec(select_merge_target, first_id, second_id)[0], "id");
 }
 
 bool is_sign_in_still_valid(db::transaction& tx, const base::uuid& user_id, std::int64_t since)

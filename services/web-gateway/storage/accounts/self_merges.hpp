@@ -10,14 +10,14 @@ namespace coursegate::web_gateway {
 
 // The account that stays: the one with a role, else the one that no author made, else the one with a second
 // factor, else the older one.
-base::uuid choose_merge_target(db::transaction& tx, const base::uuid& one, const base::uuid& other);
+base::uuid choose_merge_target(db::transaction& tx, const base::uuid& first_id, const base::uuid& second_id);
 
 // Whether a sign-in at `since` (microseconds since 1970) is still valid for the account: the account exists, and no
 // one has revoked other people's access to it since.
 bool is_sign_in_still_valid(db::transaction& tx, const base::uuid& user_id, std::int64_t since);
 
 // Accounts with a role or a second factor, and those with different Stepik or Telegram accounts, get no such offer.
-bool can_merge_while_linking(db::transaction& tx, const base::uuid& one, const base::uuid& other);
+bool can_merge_while_linking(db::transaction& tx, const base::uuid& first_id, const base::uuid& second_id);
 
 // Whether another such account has one of these addresses, which the person has proved.
 bool has_other_account(

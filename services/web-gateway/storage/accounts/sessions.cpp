@@ -209,12 +209,12 @@ int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& use
 }
 
 int end_sessions_by_provider(db::transaction& tx, const base::uuid& user_id, identity_provider provider,
-    const std::optional<base::uuid>& keeps)
+    const std::optional<base::uuid>& kept_session_id)
 {
     if (provider == identity_provider::telegram)
         tx.exec(delete_sign_in_links, user_id);
     return static_cast<int>(
-        tx.exec(delete_by_method, user_id, std::string(name_of(provider)), keeps).affected_rows());
+        tx.exec(delete_by_method, user_id, std::string(name_of(provider)), kept_session_id).affected_rows());
 }
 
 int purge_sessions(db::transaction& tx, int limit)

@@ -95,11 +95,11 @@ void revoke_secret_links(db::transaction& tx, const base::uuid& user_id);
 // Also revokes the secret links, and those that would still sign in or link a Telegram account.
 int end_all_sessions(db::transaction& tx, const actor& by, const base::uuid& user_id);
 
-// For an external account that was unlinked: ends the sessions begun with it, except `keeps`, and returns how
+// For an external account that was unlinked: ends the sessions begun with it, except `kept_session_id`, and returns how
 // many. For Telegram this includes Mini App sessions and the bot's links, both used (their sessions) and
 // unused. Writes no audit row: the caller's row covers it.
 int end_sessions_by_provider(db::transaction& tx, const base::uuid& user_id, identity_provider provider,
-    const std::optional<base::uuid>& keeps = {});
+    const std::optional<base::uuid>& kept_session_id = {});
 
 // Deletes up to `limit` sessions that have expired; returns how many.
 int purge_sessions(db::transaction& tx, int limit);

@@ -28,7 +28,7 @@ constexpr db::statement select_account{"accounts.select_account", R"(
     select u.id, u.email, u.stepik_user_id = $1 and u.stepik_verified_at is not null as is_verified,
       lower(u.email) = any ($2::text[]) as has_its_email,
       u.stepik_id_scope_course_ids is not null or u.stepik_user_id is distinct from $1 as is_authors_note,
-      accounts.has_signed_in(u.id) as has_come_in,
+      accounts.has_signed_in(u.id) as has_signed_in,
       exists (select from accounts.user_roles r where r.user_id = u.id) as has_role
     from accounts.users u where u.deleted_at is null and (u.stepik_user_id = $1 or lower(u.email) = any ($2::text[])
       or (u.pending_stepik_user_id = $1 and not accounts.has_signed_in(u.id)))
@@ -73,18 +73,18 @@ constexpr db::statement purge_proofs{"accounts.purge_proofs",
     "delete from accounts.pending_stepik_links where cookie_hash in"
     " (select cookie_hash from accounts.pending_stepik_links where expires_at < now() limit $1)"};
 
-std::vector<std::string> lowercase_emails(const stepik_account& who)
+std::vector<std::string> lowercase_emails(const stepik_account& stepik_user)
 {
     std::vector<std::string> out;
-    for (const auto& email : who.emails)
+    for (const auto& email : stepik_user.emails)
         out.push_back(base::to_lower(email));
     return out;
 }
 
 // A verified address of the person that waits on a guest list, in lower case.
-std::optional<std::string> find_invited_email(db::transaction& tx, const stepik_account& who)
+std::optional<std::string> find_invited_email(db::transaction& tx, const stepik_account& stepik_user)
 {
-    return db::get_first<std::string>(tx.exec(select_awaited, lowercase_emails(who)), "email");
+    return db::get_first<std::string>(tx.exec(select_awaited, lowercase_emails(stepik_user)), "email");
 }
 
 struct found_account
@@ -98,14 +98,14 @@ struct found_account
 };
 BOOST_DESCRIBE_STRUCT(found_account, (), (id, email, has_its_email, is_authors_note))
 
-std::optional<found_account> find_matching_account(db::transaction& tx, const stepik_account& who)
+std::optional<found_account> find_matching_account(db::transaction& tx, const stepik_account& stepik_user)
 {
-    const auto rows = tx.exec(select_account, who.id, lowercase_emails(who));
+    const auto rows = tx.exec(select_account, stepik_user.id, lowercase_emails(stepik_user));
     if (rows.empty())
         return std::nullopt;
     auto out = db::read<found_account>(rows[0]);
     out.is_verified = db::get_optional<bool>(rows[0], "is_verified").value_or(false);
-    out.may_be_claimed = !db::get<bool>(rows[0], "has_come_in") && !db::get<bool>(rows[0], "has_role");
+    out.may_be_claimed = !db::get<bool>(rows[0], "has_signed_in") && !db::get<bool>(rows[0], "has_role");
     return out;
 }
 
@@ -121,40 +121,42 @@ stepik_account_match to_account_match(const found_account& account)
     return out;
 }
 
-void apply_stepik_proof(db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& who)
+void apply_stepik_proof(
+    db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& stepik_user)
 {
     ownership_proof proof;
     proof.method = name_of(identity_provider::stepik);
-    proof.emails = who.emails;
+    proof.emails = stepik_user.emails;
     apply_ownership_proof(tx, by, id, proof);
 }
 
 // Also removes a Telegram ID that staff entered.
 void claim_existing_account(
-    db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& who)
+    db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& stepik_user)
 {
-    clear_unverified_stepik_id(tx, by, who.id, id);
-    apply_stepik_proof(tx, by, id, who);
-    tx.exec(claim_account, id, who.id, who.first_name, who.last_name);
-    publish_account_linked(tx, by, id, who.id);
+    clear_unverified_stepik_id(tx, by, stepik_user.id, id);
+    apply_stepik_proof(tx, by, id, stepik_user);
+    tx.exec(claim_account, id, stepik_user.id, stepik_user.first_name, stepik_user.last_name);
+    publish_account_linked(tx, by, id, stepik_user.id);
 }
 
 base::uuid create_account_from_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const stepik_account& who, const stepik_sign_up_options& options)
+    const stepik_account& stepik_user, const stepik_sign_up_options& options)
 {
-    clear_unverified_stepik_id(tx, by, who.id);
+    clear_unverified_stepik_id(tx, by, stepik_user.id);
     new_user params;
-    params.first_name = who.first_name;
-    params.last_name = who.last_name;
-    params.stepik_user_id = who.id;
+    params.first_name = stepik_user.first_name;
+    params.last_name = stepik_user.last_name;
+    params.stepik_user_id = stepik_user.id;
     params.locale = options.language;
-    auto emails = who.emails;
-    if (const auto invited = find_invited_email(tx, who)) // the invitation knows the account by this address
+    auto emails = stepik_user.emails;
+    if (const auto invited =
+            find_invited_email(tx, stepik_user)) // the invitation knows the account by this address
         std::stable_partition(
             emails.begin(), emails.end(), [&](const auto& e) { return base::to_lower(e) == *invited; });
-    const auto id =
-        sign_up_user(tx, keys, by, params, {emails, "stepik-" + std::to_string(who.id), options.mail_domain});
-    apply_stepik_proof(tx, by, id, who);
+    const auto id = sign_up_user(
+        tx, keys, by, params, {emails, "stepik-" + std::to_string(stepik_user.id), options.mail_domain});
+    apply_stepik_proof(tx, by, id, stepik_user);
     tx.exec(prove_account, id);
     end_former_stepik_links(tx, id);
     return id;
@@ -166,37 +168,37 @@ std::optional<stepik_proof> read_stepik_proof(const pqxx::result& rows)
         return std::nullopt;
     const auto& row = rows[0];
     stepik_proof out;
-    out.who.id = db::get<std::int64_t>(row, "stepik_user_id");
-    out.who.first_name = db::get<std::string>(row, "first_name");
-    out.who.last_name = db::get<std::string>(row, "last_name");
-    out.who.emails = db::get<std::vector<std::string>>(row, "emails");
-    out.who.courses = db::get<std::vector<std::int64_t>>(row, "enrolled_course_ids");
+    out.account.id = db::get<std::int64_t>(row, "stepik_user_id");
+    out.account.first_name = db::get<std::string>(row, "first_name");
+    out.account.last_name = db::get<std::string>(row, "last_name");
+    out.account.emails = db::get<std::vector<std::string>>(row, "emails");
+    out.account.courses = db::get<std::vector<std::int64_t>>(row, "enrolled_course_ids");
     out.next = db::get<std::string>(row, "next");
     return out;
 }
 
 } // namespace
 
-identity identity_of(const stepik_account& who)
+identity identity_of(const stepik_account& stepik_user)
 {
     identity out;
     out.provider = identity_provider::stepik;
-    out.subject = std::to_string(who.id);
+    out.subject = std::to_string(stepik_user.id);
     out.display_name = out.subject;
-    out.verified_emails = who.emails;
-    out.first_name = who.first_name;
-    out.last_name = who.last_name;
-    out.stepik_courses = who.courses.empty() ? who.unchecked_courses : who.courses;
+    out.verified_emails = stepik_user.emails;
+    out.first_name = stepik_user.first_name;
+    out.last_name = stepik_user.last_name;
+    out.stepik_courses = stepik_user.courses.empty() ? stepik_user.unchecked_courses : stepik_user.courses;
     return out;
 }
 
 void request_enrollment_syncs(
-    db::transaction& tx, const actor& by, const identity& who, const base::uuid& user_id)
+    db::transaction& tx, const actor& by, const identity& identity, const base::uuid& user_id)
 {
-    if (who.stepik_courses.empty())
+    if (identity.stepik_courses.empty())
         return;
-    const std::int64_t id = std::stoll(who.subject);
-    for (const auto& r : tx.exec(select_unread, id, who.stepik_courses))
+    const std::int64_t id = std::stoll(identity.subject);
+    for (const auto& r : tx.exec(select_unread, id, identity.stepik_courses))
         request_student_sync(tx, by, db::get<std::int64_t>(r, "course_id"), id, user_id);
 }
 
@@ -210,44 +212,46 @@ bool is_enrolled_in_any_course(db::transaction& tx, std::int64_t stepik_user_id)
     return !tx.exec(select_listed, stepik_user_id).empty();
 }
 
-stepik_account_match match_account_by_stepik(db::transaction& tx, const stepik_account& who)
+stepik_account_match match_account_by_stepik(db::transaction& tx, const stepik_account& stepik_user)
 {
-    if (const auto account = find_matching_account(tx, who))
+    if (const auto account = find_matching_account(tx, stepik_user))
         return to_account_match(*account);
     stepik_account_match out;
-    if (!who.courses.empty() || is_enrolled_in_any_course(tx, who.id) || find_invited_email(tx, who))
+    if (!stepik_user.courses.empty() || is_enrolled_in_any_course(tx, stepik_user.id) ||
+        find_invited_email(tx, stepik_user))
         out.status = stepik_match_status::can_sign_in;
     return out;
 }
 
 stepik_account_match find_or_create_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const stepik_account& who, const stepik_sign_up_options& options)
+    const stepik_account& stepik_user, const stepik_sign_up_options& options)
 {
-    find_identity_owner(tx, identity_of(who)); // locks this Stepik identity
-    auto account = find_matching_account(tx, who);
-    const bool is_student = !who.courses.empty() || is_enrolled_in_any_course(tx, who.id);
+    find_identity_owner(tx, identity_of(stepik_user)); // locks this Stepik identity
+    auto account = find_matching_account(tx, stepik_user);
+    const bool is_student = !stepik_user.courses.empty() || is_enrolled_in_any_course(tx, stepik_user.id);
     if (account && !account->is_verified && !account->may_be_claimed && options.creates_new_account &&
         is_student)
         account.reset();
     auto out = account ? to_account_match(*account) : stepik_account_match{};
-    const bool signs_up = !account && (is_student || options.needs_no_course || find_invited_email(tx, who));
+    const bool signs_up =
+        !account && (is_student || options.needs_no_course || find_invited_email(tx, stepik_user));
     if (signs_up && options.confirm_first)
         out.status = stepik_match_status::would_be_new;
     else if (signs_up) {
         out.status = stepik_match_status::can_sign_in;
-        out.user_id = create_account_from_stepik(tx, keys, by, who, options);
+        out.user_id = create_account_from_stepik(tx, keys, by, stepik_user, options);
     }
     else if (account && !account->is_verified && out.status == stepik_match_status::can_sign_in)
-        claim_existing_account(tx, by, account->id, who);
+        claim_existing_account(tx, by, account->id, stepik_user);
     if (out.status == stepik_match_status::can_sign_in)
-        request_enrollment_syncs(tx, by, identity_of(who), out.user_id);
+        request_enrollment_syncs(tx, by, identity_of(stepik_user), out.user_id);
     return out;
 }
 
 void save_stepik_proof(db::transaction& tx, const std::string& cookie_hash, const stepik_proof& proof)
 {
-    tx.exec(insert_proof, db::bytea_param(cookie_hash), proof.who.id, proof.who.first_name,
-        proof.who.last_name, proof.who.emails, proof.who.courses, proof.next,
+    tx.exec(insert_proof, db::bytea_param(cookie_hash), proof.account.id, proof.account.first_name,
+        proof.account.last_name, proof.account.emails, proof.account.courses, proof.next,
         static_cast<int>(stepik_proof_ttl.count()));
 }
 
@@ -259,7 +263,7 @@ std::optional<stepik_proof> find_stepik_proof(db::transaction& tx, const std::st
 bool is_verified_owner(db::transaction& tx, const base::uuid& user_id, const std::string& cookie_hash)
 {
     const auto proof = find_stepik_proof(tx, cookie_hash);
-    const auto account = proof ? find_matching_account(tx, proof->who) : std::nullopt;
+    const auto account = proof ? find_matching_account(tx, proof->account) : std::nullopt;
     return account && account->id == user_id && to_account_match(*account).is_owner;
 }
 
@@ -269,13 +273,13 @@ void link_verified_stepik(db::transaction& tx, const actor& by, const base::uuid
     const auto proof = read_stepik_proof(tx.exec(consume_proof, db::bytea_param(cookie_hash)));
     if (!proof)
         return;
-    const auto account = find_matching_account(tx, proof->who);
+    const auto account = find_matching_account(tx, proof->account);
     ownership_proof shown;
     shown.session_id = session_id;
-    const auto who = identity_of(proof->who);
+    const auto identity = identity_of(proof->account);
     if (account && account->id == user_id &&
-        link_identity(tx, by, user_id, who, shown) == link_result::linked)
-        request_enrollment_syncs(tx, by, who, user_id);
+        link_identity(tx, by, user_id, identity, shown) == link_result::linked)
+        request_enrollment_syncs(tx, by, identity, user_id);
 }
 
 int purge_pending_stepik_links(db::transaction& tx, int limit)

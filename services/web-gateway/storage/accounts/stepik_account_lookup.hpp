@@ -47,27 +47,27 @@ struct stepik_sign_up_options
     bool confirm_first = false;       // make no account: the person may have one already
 };
 
-identity identity_of(const stepik_account& who);
+identity identity_of(const stepik_account& stepik_user);
 
-// Requests a sync of those of `who.stepik_courses` that are new to us, or are read with the person's own token.
+// Requests a sync of those of `stepik_user.stepik_courses` that are new to us, or are read with the person's own token.
 void request_enrollment_syncs(
-    db::transaction& tx, const actor& by, const identity& who, const base::uuid& user_id);
+    db::transaction& tx, const actor& by, const identity& identity, const base::uuid& user_id);
 
 // Whether this Stepik ID is already verified for an account.
 bool is_verified_stepik_account(db::transaction& tx, std::int64_t stepik_user_id);
 
 // Claims or creates the account as needed. Two concurrent calls get the same account.
 stepik_account_match find_or_create_by_stepik(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const stepik_account& who, const stepik_sign_up_options& options);
+    const stepik_account& stepik_user, const stepik_sign_up_options& options);
 
 // The same without changing anything.
-stepik_account_match match_account_by_stepik(db::transaction& tx, const stepik_account& who);
+stepik_account_match match_account_by_stepik(db::transaction& tx, const stepik_account& stepik_user);
 
 // ---- Proofs of people who could not sign in yet, stored for half an hour ----
 
 struct stepik_proof
 {
-    stepik_account who;
+    stepik_account account;
     std::string next; // where they wanted to go
 };
 // `cookie_hash`: 32 raw bytes, the hash of a cookie that only that browser has.

@@ -103,8 +103,8 @@ std::set<right> permissions_from_names(const std::vector<std::string>& names)
 {
     std::set<right> out;
     for (const auto& name : names)
-        if (const auto one = slices::parse_right(name))
-            out.insert(*one);
+        if (const auto permission = slices::parse_right(name))
+            out.insert(*permission);
     return out;
 }
 
@@ -160,13 +160,13 @@ void set_member_permissions(db::transaction& tx, const actor& by, const std::opt
         throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", "id");
     if (is_new && std::ssize(team) >= max_team_members)
         throw limit_reached(
-            "id", {std::string(texts::say("A team can have up to {max} members. Remove a member first.")),
+            "id", {std::string(texts::msg("A team can have up to {max} members. Remove a member first.")),
                       {{"max", std::to_string(max_team_members)}}});
     if (!is_new && before->editable_permissions == rights)
         return;
     std::set<right> of_course, of_seller;
-    for (const auto one : rights)
-        (is_seller_permission(one) ? of_seller : of_course).insert(one);
+    for (const auto permission : rights)
+        (is_seller_permission(permission) ? of_seller : of_course).insert(permission);
     if (!seller && !of_seller.empty())
         throw invalid("permissions", "Sales permissions require the course to have an author.");
     if (is_new) {

@@ -77,7 +77,7 @@ void claim_invited_accounts(
 void merge_unclaimed_account(
     db::transaction& tx, actor by, const base::uuid& target, const base::uuid& source)
 {
-    by.why = texts::say("The invited user signed in.");
+    by.reason = texts::msg("The invited user signed in.");
     disable_email_sign_in(tx, source);
     merge_accounts(tx, by, target, source, merge_authority::author);
 }

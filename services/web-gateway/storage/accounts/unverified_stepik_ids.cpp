@@ -63,27 +63,28 @@ void claim_due_invitations(db::transaction& tx, const actor& by)
 } // namespace
 
 std::map<std::int64_t, stepik_id_status> classify_stepik_ids(db::transaction& tx, const std::string& writer,
-    const std::vector<std::int64_t>& stepik_user_ids, const std::optional<base::uuid>& own)
+    const std::vector<std::int64_t>& stepik_user_ids, const std::optional<base::uuid>& own_user_id)
 {
     std::map<std::int64_t, stepik_id_status> out;
-    for (const auto& r : tx.exec(select_verdicts, writer, stepik_user_ids, own))
+    for (const auto& r : tx.exec(select_verdicts, writer, stepik_user_ids, own_user_id))
         out[db::get<std::int64_t>(r, "id")] = db::get<bool>(r, "is_duplicate") ? stepik_id_status::duplicate
                                               : db::get<bool>(r, "waits")      ? stepik_id_status::pending
                                                                                : stepik_id_status::active;
     return out;
 }
 
-void activate_pending_stepik_ids(db::transaction& tx, const std::optional<std::vector<std::int64_t>>& among)
+void activate_pending_stepik_ids(
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& user_ids)
 {
     actor by;
-    by.who = "stepik-sync";
-    for (const auto& r : tx.exec(update_due, among)) {
+    by.principal = "stepik-sync";
+    for (const auto& r : tx.exec(update_due, user_ids)) {
         const auto id = db::get<base::uuid>(r, "id");
         const auto number = db::get<std::int64_t>(r, "stepik_user_id");
         write_audit(tx, by, "user.change", audit_user_name(id), nullptr, {{"stepik_user_id", number}});
         publish_account_linked(tx, by, id, number);
     }
-    if (!among) // the run of the one-minute timer
+    if (!user_ids) // the run of the one-minute timer
         claim_due_invitations(tx, by);
 }
 

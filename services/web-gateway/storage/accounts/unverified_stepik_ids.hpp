@@ -23,15 +23,15 @@ enum class stepik_id_status
     duplicate, // an account that the writer sees has the ID
 };
 
-// What each ID would be if `writer`, an actor of the audit log, wrote it to an account. `own`: that account, if it
+// What each ID would be if `writer`, an actor of the audit log, wrote it to an account. `own_user_id`: that account, if it
 // exists.
 std::map<std::int64_t, stepik_id_status> classify_stepik_ids(db::transaction& tx, const std::string& writer,
-    const std::vector<std::int64_t>& stepik_user_ids, const std::optional<base::uuid>& own = {});
+    const std::vector<std::int64_t>& stepik_user_ids, const std::optional<base::uuid>& own_user_id = {});
 
 // Activates the pending IDs that their authors' courses list by now, each with an audit row and `account_linked`.
-// Idempotent. `among`: only these IDs; nullopt: all. Without `among` it also merges the invitations of people who have
+// Idempotent. `user_ids`: only these IDs; nullopt: all. Without `user_ids` it also merges the invitations of people who have
 // come into their author's course.
 void activate_pending_stepik_ids(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& among = {});
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& user_ids = {});
 
 } // namespace coursegate::web_gateway

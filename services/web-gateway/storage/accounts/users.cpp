@@ -164,17 +164,17 @@ std::optional<user> find_visible_user(db::transaction& tx, const student_scope& 
 // Refuses an address only for an account that the writer sees; to its owner, only for an account that holds it.
 // Returns whether the address may be shared with an account that the writer does not see.
 bool check_email_conflict(db::transaction& tx, const actor& by, const std::string& email, bool is_verified,
-    const std::optional<base::uuid>& own)
+    const std::optional<base::uuid>& own_user_id)
 {
     if (is_verified) {
-        if (!tx.exec(select_holder, email, own).empty())
+        if (!tx.exec(select_holder, email, own_user_id).empty())
             throw duplicate_field_error("email");
         return false;
     }
     const auto row = tx.exec(select_scope, by.name())[0];
     const student_scope scope{
         db::get<bool>(row, "everybody"), db::get<std::vector<std::int64_t>>(row, "courses"), by.name()};
-    if (find_visible_user(tx, scope, email, own))
+    if (find_visible_user(tx, scope, email, own_user_id))
         throw duplicate_field_error("email");
     return !scope.everybody;
 }
@@ -271,9 +271,9 @@ user apply_user_changes(
             throw duplicate_field_error("telegram_id");
 
     if (updated.email != before->email &&
-        by.who != audit_user_name(id)) // a user who changes it gets another email
+        by.principal != audit_user_name(id)) // a user who changes it gets another email
         queue_security_alert(tx, id, security_change::added,
-            texts::say("Your account email was changed to {email}"), {{"email", updated.email}});
+            texts::msg("Your account email was changed to {email}"), {{"email", updated.email}});
     const auto after = db::read<user>(tx.exec(update_user, id, updated.email, updated.first_name,
         updated.last_name, updated.stepik_user_id, updated.locale, updated.telegram_id, updated.phone,
         by.name(), updated.pending_stepik_user_id, may_share, changes.is_email_proved)[0]);
@@ -348,13 +348,13 @@ std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t ste
 }
 
 user require_user_by_id_or_email(
-    db::transaction& tx, const std::string& who, const std::string& field, const student_scope& scope)
+    db::transaction& tx, const std::string& id_or_email, const std::string& field, const student_scope& scope)
 {
     std::optional<user> found;
-    if (const auto id = base::parse_uuid(who); id.has_value())
+    if (const auto id = base::parse_uuid(id_or_email); id.has_value())
         found = find_user(tx, *id);
-    else if (who.find('@') != who.npos)
-        found = find_user_by_email(tx, validate_email(who, field), scope);
+    else if (id_or_email.find('@') != id_or_email.npos)
+        found = find_user_by_email(tx, validate_email(id_or_email, field), scope);
     else
         throw invalid(field, "Specify a user by ID or email address.");
     if (!found)

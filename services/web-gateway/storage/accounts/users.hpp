@@ -55,10 +55,10 @@ std::optional<user> find_user_by_email(
     db::transaction& tx, const std::string& email, const student_scope& scope = whole_school);
 std::optional<user> find_user_by_stepik_id(db::transaction& tx, std::int64_t stepik_user_id);
 
-// `who` is a user's ID, or an email that is looked up in `scope`. Throws `request_error`: user_not_found or
+// `id_or_email` is a user's ID, or an email that is looked up in `scope`. Throws `request_error`: user_not_found or
 // invalid_value naming `field`.
-user require_user_by_id_or_email(db::transaction& tx, const std::string& who, const std::string& field,
-    const student_scope& scope = whole_school);
+user require_user_by_id_or_email(db::transaction& tx, const std::string& id_or_email,
+    const std::string& field, const student_scope& scope = whole_school);
 
 // For a race lost between check and write: the field that the check would have refused. Nothing if
 // `constraint` is not about a person's input.

@@ -59,11 +59,11 @@ void put_rule(db::transaction& tx, const actor& by, const course& course, const 
         const auto media = load_media_catalog(tx, course);
         require_structure(tx, media, course, "course_id");
         const bool is_module = rule.scope == "module";
-        const bool there =
+        const bool exists =
             std::any_of(media.structure.begin(), media.structure.end(), [&](const lesson& lesson) {
                 return !lesson.is_removed && (is_module ? lesson.module_id : lesson.id) == rule.scope_id;
             });
-        if (!there)
+        if (!exists)
             throw request_error(error_kind::not_found,
                 is_module ? slug::module_not_found : slug::lesson_not_found,
                 "The course has no " + rule.scope + " " + std::to_string(rule.scope_id) + ".", "scope_id");

@@ -96,7 +96,7 @@ struct course_with_keys
 {
     web_gateway::course course;
     std::string secret_ciphertext;
-    std::optional<std::string> api_key_box;
+    std::optional<std::string> api_key_ciphertext;
 };
 
 std::optional<course_with_keys> load_course_for_update(db::transaction& tx, std::int64_t id)
@@ -108,7 +108,7 @@ std::optional<course_with_keys> load_course_for_update(db::transaction& tx, std:
     out.course = read_course(rows[0]);
     out.secret_ciphertext = db::get_bytes(rows[0], "stepik_client_secret_ciphertext");
     if (!rows[0]["boomstream_api_key_ciphertext"].is_null())
-        out.api_key_box = db::get_bytes(rows[0], "boomstream_api_key_ciphertext");
+        out.api_key_ciphertext = db::get_bytes(rows[0], "boomstream_api_key_ciphertext");
     return out;
 }
 
@@ -121,10 +121,10 @@ std::string encrypt_key(
 
 // Whether the ciphertext decrypts to this secret. One that can't be decrypted counts as different.
 bool decrypts_to(const base::keyring& keys, const char* column, std::int64_t course_id,
-    const std::string& box, const base::secret& value)
+    const std::string& ciphertext, const base::secret& value)
 {
     const auto row = std::to_string(course_id);
-    const auto opened = keys.decrypt({courses_table, column, row}, box);
+    const auto opened = keys.decrypt({courses_table, column, row}, ciphertext);
     return opened.has_value() && *opened == value;
 }
 
@@ -139,7 +139,7 @@ nlohmann::json audit_snapshot(const course_with_keys& stored)
         course.default_subscription ? nlohmann::json(*course.default_subscription) : nlohmann::json();
     out["access_until"] =
         course.access_until ? nlohmann::json(base::to_iso8601(*course.access_until)) : nlohmann::json();
-    out["boomstream_api_key"] = stored.api_key_box ? "set" : "none";
+    out["boomstream_api_key"] = stored.api_key_ciphertext ? "set" : "none";
     out["contact"] = course.contact;
     out["unlock_on_review"] = course.unlock_on_review;
     return out;
@@ -169,28 +169,29 @@ course_with_keys apply_settings(const base::keyring& keys, const course_with_key
     if (desired.boomstream_api_key) {
         const auto& key = *desired.boomstream_api_key;
         if (!key)
-            out.api_key_box.reset();
-        else if (!before.api_key_box || !decrypts_to(keys, key_column, desired.id, *before.api_key_box, *key))
-            out.api_key_box = encrypt_key(keys, key_column, desired.id, *key);
+            out.api_key_ciphertext.reset();
+        else if (!before.api_key_ciphertext ||
+                 !decrypts_to(keys, key_column, desired.id, *before.api_key_ciphertext, *key))
+            out.api_key_ciphertext = encrypt_key(keys, key_column, desired.id, *key);
     }
     if (out.secret_ciphertext != before.secret_ciphertext ||
         course.stepik_client_id != before.course.stepik_client_id)
         course.stepik_keys_updated_at = base::now();
-    if (out.api_key_box != before.api_key_box)
-        course.boomstream_key_updated_at = out.api_key_box ? std::optional(base::now()) : std::nullopt;
+    if (out.api_key_ciphertext != before.api_key_ciphertext)
+        course.boomstream_key_updated_at = out.api_key_ciphertext ? std::optional(base::now()) : std::nullopt;
     return out;
 }
 
-db::param ciphertext_param(const std::optional<std::string>& box)
+db::param ciphertext_param(const std::optional<std::string>& ciphertext)
 {
-    return box ? db::bytea_param(*box) : db::param(std::nullopt);
+    return ciphertext ? db::bytea_param(*ciphertext) : db::param(std::nullopt);
 }
 
-pqxx::result write_course(db::transaction& tx, const db::statement& how, const course_with_keys& stored)
+pqxx::result write_course(db::transaction& tx, const db::statement& statement, const course_with_keys& stored)
 {
     const auto& course = stored.course;
-    return tx.exec(how, course.id, course.title, course.state, course.source, course.stepik_client_id,
-        db::bytea_param(stored.secret_ciphertext), ciphertext_param(stored.api_key_box),
+    return tx.exec(statement, course.id, course.title, course.state, course.source, course.stepik_client_id,
+        db::bytea_param(stored.secret_ciphertext), ciphertext_param(stored.api_key_ciphertext),
         course.default_subscription, course.access_until, course.sweep_interval_seconds,
         course.stepik_keys_updated_at, course.boomstream_key_updated_at, course.contact,
         course.unlock_on_review);
@@ -250,10 +251,10 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
         require_stepik_application(desired);
         course_with_keys blank;
         blank.course.state = course_state::connected;
-        const auto fresh = apply_settings(keys, blank, desired, source);
+        const auto created = apply_settings(keys, blank, desired, source);
         if (dry_run)
-            return {fresh.course, true, true};
-        const auto inserted = write_course(tx, insert_course, fresh);
+            return {created.course, true, true};
+        const auto inserted = write_course(tx, insert_course, created);
         if (!inserted.empty()) {
             const put_course_result out{read_course(inserted[0]), true, true};
             record_key_owner(tx, keys, by, desired);
@@ -261,7 +262,7 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
             if (out.course.default_subscription)
                 register_subscriptions(tx, desired.id, {*out.course.default_subscription});
             write_audit(
-                tx, by, "course.connect", course_audit_target(out.course), nullptr, audit_snapshot(fresh));
+                tx, by, "course.connect", course_audit_target(out.course), nullptr, audit_snapshot(created));
             publish_course_connected(tx, by, out.course);
             return out;
         }
@@ -279,18 +280,18 @@ put_course_result put_course(db::transaction& tx, const base::keyring& keys, con
             "A client secret is required when changing the Stepik application.", "stepik_client_secret");
 
     if (before->course.archived_at && desired.state == course_state::connected)
-        throw validation_error("state", texts::say("This course is archived. Restore it first."));
+        throw validation_error("state", texts::msg("This course is archived. Restore it first."));
     if (!dry_run)
         record_key_owner(tx, keys, by, desired);
 
     const auto after = apply_settings(keys, *before, desired, source);
     const bool new_secret = after.secret_ciphertext != before->secret_ciphertext;
-    const bool new_key = after.api_key_box != before->api_key_box;
+    const bool new_key = after.api_key_ciphertext != before->api_key_ciphertext;
     auto before_view = audit_snapshot(*before);
     auto after_view = audit_snapshot(after);
     if (new_secret)
         after_view["stepik_client_secret"] = "changed";
-    if (new_key && after.api_key_box && before->api_key_box)
+    if (new_key && after.api_key_ciphertext && before->api_key_ciphertext)
         after_view["boomstream_api_key"] = "changed";
 
     put_course_result out;

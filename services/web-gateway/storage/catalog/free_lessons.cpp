@@ -73,8 +73,8 @@ void put_free_lessons(db::transaction& tx, const actor& by, std::int64_t course_
     lock_course(tx, course_id);
     const auto media = load_media_catalog(tx, require_course(tx, course_id, "course_id"));
     const auto& structure = media.structure;
-    std::set<std::int64_t> concerned(lessons.begin(), lessons.end());
-    lessons.assign(concerned.begin(), concerned.end());
+    std::set<std::int64_t> affected_lessons(lessons.begin(), lessons.end());
+    lessons.assign(affected_lessons.begin(), affected_lessons.end());
     for (const auto id : lessons)
         if (std::ranges::find(structure, id, &courses::lesson::id) == structure.end())
             throw request_error(error_kind::not_found, slug::lesson_not_found,
@@ -94,9 +94,10 @@ void put_free_lessons(db::transaction& tx, const actor& by, std::int64_t course_
         write_audit(tx, by, "course.free_lessons", "course/" + std::to_string(course_id),
             {{"free_lessons", before.ticked}, {"subscription_code", site::json_of(before.subscription_code)}},
             {{"free_lessons", lessons}, {"subscription_code", site::json_of(code)}});
-    concerned.insert(before.ticked.begin(), before.ticked.end());
+    affected_lessons.insert(before.ticked.begin(), before.ticked.end());
     // The event only hurries boomstream-grant, which also reads the list once a minute.
-    publish_media_changed(tx, by, course_id, std::vector<std::int64_t>(concerned.begin(), concerned.end()));
+    publish_media_changed(
+        tx, by, course_id, std::vector<std::int64_t>(affected_lessons.begin(), affected_lessons.end()));
 }
 
 std::vector<free_video> free_videos_of(db::transaction& tx, std::int64_t course_id, std::int64_t lesson_id)

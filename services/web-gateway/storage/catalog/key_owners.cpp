@@ -64,9 +64,9 @@ constexpr db::statement cancel_unfinished_changes{"catalog.cancel_unfinished_cha
 std::optional<base::uuid> acting_user_id(const actor& by)
 {
     constexpr std::string_view prefix = "user/";
-    if (!by.who.starts_with(prefix))
+    if (!by.principal.starts_with(prefix))
         return std::nullopt;
-    return base::parse_uuid(by.who.substr(prefix.size())).value();
+    return base::parse_uuid(by.principal.substr(prefix.size())).value();
 }
 
 db::param hmac_param(const base::keyring& keys, const std::optional<base::secret>& key)
@@ -135,7 +135,7 @@ void notify_former_author(db::transaction& tx, const actor& by, const base::uuid
 {
     const events::notification_requested notification(events::sender::school(), user_id,
         "former_author/" + base::to_string(base::new_uuid()),
-        texts::say("You are no longer an author of “{course}”"), outcome,
+        texts::msg("You are no longer an author of “{course}”"), outcome,
         {{"course", require_course(tx, course_id, "course").name()}});
     outbox::add(tx, service_name, notification, cause_of(by));
 }

@@ -169,15 +169,15 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& course,
     auto course_videos = load_media_catalog(tx, course);
     course_videos.missing_videos = missing_videos;
     // Removing videos must work even if the lesson is gone. Every other change needs the lesson to exist.
-    const bool takes_away =
+    const bool removes_video =
         rows.empty() && std::any_of(course_videos.existing.begin(), course_videos.existing.end(),
                             [&](const media_part& video) { return video.lesson_id == whole_lesson; });
-    if (!takes_away) {
+    if (!removes_video) {
         require_structure(tx, course_videos, course, "course_id");
-        const bool there =
+        const bool exists =
             !whole_lesson || std::any_of(course_videos.structure.begin(), course_videos.structure.end(),
                                  [&](const lesson& lesson) { return lesson.id == *whole_lesson; });
-        if (!there)
+        if (!exists)
             throw request_error(error_kind::not_found, slug::lesson_not_found,
                 "The course has no lesson " + std::to_string(*whole_lesson) + ".", "lesson_id");
     }
@@ -192,7 +192,7 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& course,
 
     lessons.clear(), parts.clear();
     std::vector<std::string> media, subscriptions, titles, previous, moved_from;
-    std::set<std::string> named;
+    std::set<std::string> subscription_codes;
     for (const auto& video : plan.to_write) {
         lessons.push_back(video.lesson_id);
         parts.push_back(video.part);
@@ -203,11 +203,11 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& course,
         previous.push_back(fmt::to_string(fmt::join(history.previous_videos, ",")));
         moved_from.push_back(fmt::to_string(fmt::join(history.former_lesson_ids, ",")));
         if (video.subscription_code)
-            named.insert(*video.subscription_code);
+            subscription_codes.insert(*video.subscription_code);
     }
     tx.exec(insert_media, course.id, lessons, parts, media, subscriptions, titles, previous, moved_from);
     tx.exec(match_origins_by_video, course.id, media);
-    register_subscriptions(tx, course.id, named);
+    register_subscriptions(tx, course.id, subscription_codes);
     if (std::ranges::any_of(
             plan.to_write, [&](const media_part& video) { return !subscription_of(course_videos, video); }))
         request_subscription(tx, course.id, subscription_audience::students);
@@ -264,11 +264,11 @@ void move_videos(
     if (std::ranges::any_of(media.existing,
             [&](const media_part& part) { return part.lesson_id == from && part.awaits_replacement(); }))
         throw site::validation_error(
-            "lesson", texts::say("Wait until the new video is ready, then move it."));
+            "lesson", texts::msg("Wait until the new video is ready, then move it."));
     if (std::ranges::count(lessons_without_videos(media), to, &lesson::id) == 0)
-        throw site::validation_error("to_lesson", texts::say("Select a lesson that has no video."));
+        throw site::validation_error("to_lesson", texts::msg("Select a lesson that has no video."));
     if (tx.exec(update_lesson_of_videos, course.id, from, to).affected_rows() == 0)
-        throw site::validation_error("lesson", texts::say("This lesson no longer has a video."));
+        throw site::validation_error("lesson", texts::msg("This lesson no longer has a video."));
     tx.exec(insert_video_move, course.id, from, to);
     tx.exec(move_lesson_views, course.id, from, to);
     tx.exec(move_playback_positions, course.id, from, to);

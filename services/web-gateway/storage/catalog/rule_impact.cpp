@@ -103,13 +103,13 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& course, const
     for (;;) {
         const auto rows = tx.exec(select_people_for_preview, course.id, last, people_batch_size);
         for (const auto& row : rows) {
-            const auto who = read_student_status(row, positions, moves);
+            const auto student = read_student_status(row, positions, moves);
             const auto user_id = db::get<base::uuid>(row, "id");
-            for (const auto lesson_id : lessons_unlocked_only_by(sold, change, who, now))
+            for (const auto lesson_id : lessons_unlocked_only_by(sold, change, student, now))
                 if (out.lockable.size() <= max_lockable)
                     out.lockable.push_back({user_id, lesson_id});
-            auto gained = newly_unlocked_lessons(sold, old_terms, new_terms, who, now);
-            const bool outside = is_outside_course(who);
+            auto gained = newly_unlocked_lessons(sold, old_terms, new_terms, student, now);
+            const bool outside = is_outside_course(student);
             if (gained.empty() || (outside && !sees_everybody))
                 continue;
             ++out.people_count;
@@ -119,11 +119,11 @@ rule_impact compute_rule_impact(db::transaction& tx, const course& course, const
                 ++out.unenrolled_count;
             if (out.people.size() == limit)
                 continue;
-            affected_person one;
-            one.email = db::get<std::string>(row, "email");
-            one.user_id = user_id;
-            one.lessons = std::move(gained);
-            out.people.push_back(std::move(one));
+            affected_person person;
+            person.email = db::get<std::string>(row, "email");
+            person.user_id = user_id;
+            person.lessons = std::move(gained);
+            out.people.push_back(std::move(person));
         }
         if (rows.size() < people_batch_size)
             return out;

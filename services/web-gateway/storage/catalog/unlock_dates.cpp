@@ -26,9 +26,9 @@ constexpr db::statement delete_unlock_date{"catalog.delete_unlock_date",
 constexpr db::statement insert_unlock_date{"catalog.insert_unlock_date",
     "insert into catalog.unlock_dates (course_id, scope, scope_id, not_before, time_zone) values ($1, $2, $3, $4, $5)"};
 
-void add_audited_date(nlohmann::json& to, const unlock_date_entry& date)
+void add_audited_date(nlohmann::json& out, const unlock_date_entry& date)
 {
-    to[date.scope + "/" + std::to_string(date.scope_id)] = base::to_iso8601(date.not_before);
+    out[date.scope + "/" + std::to_string(date.scope_id)] = base::to_iso8601(date.not_before);
 }
 
 } // namespace

@@ -108,11 +108,12 @@ feed_cursor feed_end_cursor(db::transaction& tx)
     // "xmin:xmax:running,running,…"
     const auto text = db::get<std::string>(tx.exec(select_end)[0], "snapshot");
     std::vector<std::uint64_t> numbers;
-    for (const char* at = text.data(); at < text.data() + text.size();) {
-        const auto [end, error] = std::from_chars(at, text.data() + text.size(), numbers.emplace_back());
+    for (const char* position = text.data(); position < text.data() + text.size();) {
+        const auto [end, error] =
+            std::from_chars(position, text.data() + text.size(), numbers.emplace_back());
         if (error != std::errc())
             throw std::logic_error("a snapshot must have the format xmin:xmax:running");
-        at = std::find_if(end, text.data() + text.size(), [](char c) { return c >= '0' && c <= '9'; });
+        position = std::find_if(end, text.data() + text.size(), [](char c) { return c >= '0' && c <= '9'; });
     }
     feed_cursor out;
     out.after = {numbers.at(0), 0}; // 0 comes before any row

@@ -73,19 +73,19 @@ constexpr db::statement delete_faq_entry{
 
 // Changes of one list wait for each other, so that its limit and its order hold.
 std::vector<faq_entry> locked_faq_entries(
-    db::transaction& tx, const staff_member& who, const std::string& list)
+    db::transaction& tx, const staff_member& staff, const std::string& list)
 {
     tx.exec(lock_faq_list, list);
-    return faq_entries_of(tx, who, list);
+    return faq_entries_of(tx, staff, list);
 }
 
 // Empty if there is no such entry.
 std::vector<faq_entry> sibling_faq_entries(
-    db::transaction& tx, const staff_member& who, const base::uuid& entry_id)
+    db::transaction& tx, const staff_member& staff, const base::uuid& entry_id)
 {
     const auto found = tx.exec(select_list_of_entry, entry_id);
     return found.empty() ? std::vector<faq_entry>()
-                         : locked_faq_entries(tx, who, db::get<std::string>(found[0], "list"));
+                         : locked_faq_entries(tx, staff, db::get<std::string>(found[0], "list"));
 }
 
 void check_faq_texts(faq_entry& entry)
@@ -98,15 +98,15 @@ void check_faq_texts(faq_entry& entry)
 request_error duplicate_faq_error()
 {
     return invalid("question",
-        input::error_message{std::string(texts::say("This question is already in the list.")), {}});
+        input::error_message{std::string(texts::msg("This question is already in the list.")), {}});
 }
 
 // The audit log names a person "user/<id>".
-void audit_faq(db::transaction& tx, const actor& by, std::string_view what, const faq_entry& entry)
+void audit_faq(db::transaction& tx, const actor& by, std::string_view action, const faq_entry& entry)
 {
     const auto target =
         entry.list.starts_with("author/") ? "user" + entry.list.substr(entry.list.find('/')) : entry.list;
-    write_audit(tx, by, what, target, nullptr, {{"entry_id", base::to_string(entry.entry_id)}});
+    write_audit(tx, by, action, target, nullptr, {{"entry_id", base::to_string(entry.entry_id)}});
 }
 
 } // namespace
@@ -116,14 +116,14 @@ std::string faq_list_of(const std::optional<std::int64_t>& course_id)
     return course_id ? "course/" + std::to_string(*course_id) : "school";
 }
 
-std::vector<faq_list> faq_lists_of(db::transaction& tx, const staff_member& who)
+std::vector<faq_list> faq_lists_of(db::transaction& tx, const staff_member& staff)
 {
-    return db::read_all<faq_list>(tx.exec(select_faq_lists, who.user_id, who.rights.editable_courses()));
+    return db::read_all<faq_list>(tx.exec(select_faq_lists, staff.user_id, staff.rights.editable_courses()));
 }
 
-std::vector<faq_entry> faq_entries_of(db::transaction& tx, const staff_member& who, const std::string& list)
+std::vector<faq_entry> faq_entries_of(db::transaction& tx, const staff_member& staff, const std::string& list)
 {
-    if (std::ranges::count(faq_lists_of(tx, who), list, &faq_list::list) == 0)
+    if (std::ranges::count(faq_lists_of(tx, staff), list, &faq_list::list) == 0)
         throw not_found("List not found.", "list");
     return db::read_all<faq_entry>(tx.exec(select_faq_entries, list));
 }
@@ -134,9 +134,9 @@ std::vector<public_faq_entry> load_public_faq(
     return db::read_all<public_faq_entry>(tx.exec(select_shown_faq, courses, limit));
 }
 
-faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member& who, faq_entry params)
+faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member& staff, faq_entry params)
 {
-    const auto all = locked_faq_entries(tx, who, params.list);
+    const auto all = locked_faq_entries(tx, staff, params.list);
     check_faq_texts(params);
     if (const auto same = std::ranges::find(all, params.question, &faq_entry::question); same != all.end()) {
         if (same->answer != params.answer)
@@ -145,7 +145,7 @@ faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member
     }
     if (std::ssize(all) >= max_faq_entries)
         throw limit_reached(
-            "question", {std::string(texts::say("A list can have up to {max} questions. Remove one first.")),
+            "question", {std::string(texts::msg("A list can have up to {max} questions. Remove one first.")),
                             {{"max", std::to_string(max_faq_entries)}}});
     params.entry_id = base::new_uuid();
     params.position = static_cast<int>(all.size()) + 1;
@@ -154,23 +154,24 @@ faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member
     return params;
 }
 
-faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_member& who,
+faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_member& staff,
     const base::uuid& entry_id, const faq_change& params)
 {
-    auto others = sibling_faq_entries(tx, who, entry_id);
-    const auto found = std::ranges::find(others, entry_id, &faq_entry::entry_id);
-    if (found == others.end())
+    auto siblings = sibling_faq_entries(tx, staff, entry_id);
+    const auto found = std::ranges::find(siblings, entry_id, &faq_entry::entry_id);
+    if (found == siblings.end())
         throw not_found("FAQ entry not found.", "id");
     auto out = *found;
-    others.erase(found);
+    siblings.erase(found);
     out.question = params.question.value_or(out.question);
     out.answer = params.answer.value_or(out.answer);
-    out.position = std::clamp(params.position.value_or(out.position), 1, static_cast<int>(others.size()) + 1);
+    out.position =
+        std::clamp(params.position.value_or(out.position), 1, static_cast<int>(siblings.size()) + 1);
     check_faq_texts(out);
-    if (std::ranges::count(others, out.question, &faq_entry::question) > 0)
+    if (std::ranges::count(siblings, out.question, &faq_entry::question) > 0)
         throw duplicate_faq_error();
     std::vector<base::uuid> order;
-    for (const auto& e : others)
+    for (const auto& e : siblings)
         order.push_back(e.entry_id);
     order.insert(order.begin() + (out.position - 1), entry_id);
     tx.exec(update_faq_entry, entry_id, out.question, out.answer);
@@ -180,9 +181,9 @@ faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_mem
 }
 
 void remove_faq_entry(
-    db::transaction& tx, const actor& by, const staff_member& who, const base::uuid& entry_id)
+    db::transaction& tx, const actor& by, const staff_member& staff, const base::uuid& entry_id)
 {
-    for (const auto& entry : sibling_faq_entries(tx, who, entry_id))
+    for (const auto& entry : sibling_faq_entries(tx, staff, entry_id))
         if (entry.entry_id == entry_id) {
             tx.exec(delete_faq_entry, entry_id);
             audit_faq(tx, by, "faq.remove", entry);

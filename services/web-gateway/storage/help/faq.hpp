@@ -39,10 +39,11 @@ struct faq_list
 
 // The list for a course; the school's for nullopt.
 std::string faq_list_of(const std::optional<std::int64_t>& course_id);
-// The lists that `who` may change, the likeliest first.
-std::vector<faq_list> faq_lists_of(db::transaction& tx, const staff_member& who);
-// Throws `request_error` (not_found) for a list that `who` may not change.
-std::vector<faq_entry> faq_entries_of(db::transaction& tx, const staff_member& who, const std::string& list);
+// The lists that `staff` may change, the likeliest first.
+std::vector<faq_list> faq_lists_of(db::transaction& tx, const staff_member& staff);
+// Throws `request_error` (not_found) for a list that `staff` may not change.
+std::vector<faq_entry> faq_entries_of(
+    db::transaction& tx, const staff_member& staff, const std::string& list);
 
 struct public_faq_entry
 {
@@ -57,7 +58,7 @@ std::vector<public_faq_entry> load_public_faq(
 // These throw `request_error`: not_found as above, or naming "question" or "answer".
 
 // Appends `params` (list, question, answer). Returns the entry that is there if the list has the same one.
-faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member& who, faq_entry params);
+faq_entry add_faq_entry(db::transaction& tx, const actor& by, const staff_member& staff, faq_entry params);
 
 struct faq_change
 {
@@ -65,11 +66,11 @@ struct faq_change
     std::optional<std::string> answer{};
     std::optional<int> position{}; // beyond the end: the last
 };
-faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_member& who,
+faq_entry change_faq_entry(db::transaction& tx, const actor& by, const staff_member& staff,
     const base::uuid& entry_id, const faq_change& params);
 
 // Changes nothing if there is no such entry.
 void remove_faq_entry(
-    db::transaction& tx, const actor& by, const staff_member& who, const base::uuid& entry_id);
+    db::transaction& tx, const actor& by, const staff_member& staff, const base::uuid& entry_id);
 
 } // namespace coursegate::web_gateway

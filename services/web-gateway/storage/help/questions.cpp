@@ -22,7 +22,7 @@ BOOST_DESCRIBE_STRUCT(question_course, (), (course_id, title))
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_question_length = 2000; // with its heading it fits a message of Telegram
 constexpr int max_questions_per_day = 5;
@@ -136,7 +136,7 @@ std::string add_question_message(db::transaction& tx, const question_thread& que
     if (ordinal > max_thread_messages + (is_answer ? 10 : 0))
         throw limit_reached("text",
             {std::string(
-                 say("This conversation has reached its message limit. Start a new question to continue.")),
+                 msg("This conversation has reached its message limit. Start a new question to continue.")),
                 {}});
     const auto message_id = base::new_uuid();
     tx.exec(insert_question_message, message_id, question.question_id, ordinal, is_answer, written_by, text);
@@ -146,11 +146,11 @@ std::string add_question_message(db::transaction& tx, const question_thread& que
 std::string_view question_subject_text(const question_thread& question)
 {
     if (!question.course_id)
-        return say("This is a general question for the school.");
+        return msg("This is a general question for the school.");
     if (question.homework_number)
-        return say("The question is about submission #{number} in “{course}”.");
-    return question.lesson_id ? say("The question is about the lesson “{lesson}” in “{course}”.")
-                              : say("The question is about “{course}”.");
+        return msg("The question is about submission #{number} in “{course}”.");
+    return question.lesson_id ? msg("The question is about the lesson “{lesson}” in “{course}”.")
+                              : msg("The question is about “{course}”.");
 }
 
 void notify_staff_of_question(
@@ -158,7 +158,7 @@ void notify_staff_of_question(
 {
     for (const auto& row : tx.exec(select_answerers, question.course_id)) {
         events::notification_requested notification(events::sender::school(),
-            db::get<base::uuid>(row, "user_id"), deduplication_key, say("You have a new question"),
+            db::get<base::uuid>(row, "user_id"), deduplication_key, msg("You have a new question"),
             question_subject_text(question));
         if (question.course_id)
             notification.values["course"] = question.course;
@@ -169,7 +169,7 @@ void notify_staff_of_question(
         notification.course_id = question.course_id;
         notification.about_user_id = question.user_id;
         notification.set_link(
-            "/admin/questions/" + base::to_string(question.question_id), say("Reply on the site"));
+            "/admin/questions/" + base::to_string(question.question_id), msg("Reply on the site"));
         outbox::add(tx, service_name, notification);
     }
 }
@@ -178,13 +178,13 @@ void notify_asker_of_answer(
     db::transaction& tx, const question_thread& question, const std::string& deduplication_key)
 {
     events::notification_requested notification(events::sender::reply(), question.user_id, deduplication_key,
-        say("Your question has been answered"),
-        say("If anything is still unclear, reply in the same conversation."));
+        msg("Your question has been answered"),
+        msg("If anything is still unclear, reply in the same conversation."));
     notification.course_id = question.course_id;
     notification.urgent =
         question.replies_in_bot; // a reply in a chat comes to people who want no notifications, too
     notification.set_link(
-        "/help/questions/" + base::to_string(question.question_id), say("View conversation"));
+        "/help/questions/" + base::to_string(question.question_id), msg("View conversation"));
     outbox::add(tx, service_name, notification);
 }
 
@@ -211,19 +211,19 @@ question_thread load_own_question(
 }
 
 question_thread question_for_staff(
-    db::transaction& tx, const staff_rights& may, const base::uuid& question_id)
+    db::transaction& tx, const staff_rights& rights, const base::uuid& question_id)
 {
-    return require_question(tx, {.question_id = question_id, .courses = may.viewable_courses()});
+    return require_question(tx, {.question_id = question_id, .courses = rights.viewable_courses()});
 }
 
 std::vector<question_course> list_question_courses(
-    db::transaction& tx, const base::uuid& user_id, const std::optional<std::int64_t>& named)
+    db::transaction& tx, const base::uuid& user_id, const std::optional<std::int64_t>& requested_course)
 {
     std::vector<std::int64_t> own;
     if (!user_id.is_nil())
         for (const auto& c : courses::read_student_snapshot(tx, user_id).courses)
             own.push_back(c.course.id);
-    return db::read_all<question_course>(tx.exec(select_courses_to_ask, named, own));
+    return db::read_all<question_course>(tx.exec(select_courses_to_ask, requested_course, own));
 }
 
 std::optional<std::string> find_own_lesson_title(db::transaction& tx, const base::uuid& user_id,
@@ -243,7 +243,7 @@ base::uuid ask_question(db::transaction& tx, const new_question& params)
     if (db::get<int>(today, "messages") >= max_daily_question_messages ||
         (!params.follows && db::get<int>(today, "questions") >= max_questions_per_day))
         throw limit_reached("text",
-            {std::string(say(
+            {std::string(msg(
                  "You have reached the daily message limit. Please wait for a reply, or try again tomorrow.")),
                 {}});
     if (params.lesson_id && !find_own_lesson_title(tx, params.user_id, params.course_id, *params.lesson_id))
@@ -262,33 +262,35 @@ base::uuid ask_question(db::transaction& tx, const new_question& params)
     return id;
 }
 
-bool may_answer(const staff_rights& may, const question_thread& question)
+bool may_answer(const staff_rights& rights, const question_thread& question)
 {
-    return may.can_edit(question.course_id.value_or(0));
+    return rights.can_edit(question.course_id.value_or(0));
 }
 
-void answer_question(db::transaction& tx, const actor& by, const staff_member& who,
-    const base::uuid& question_id, const std::optional<std::string>& text, const std::optional<int>& seen)
+void answer_question(db::transaction& tx, const actor& by, const staff_member& staff,
+    const base::uuid& question_id, const std::optional<std::string>& text,
+    const std::optional<int>& seen_messages)
 {
     tx.exec(lock_question, question_id);
-    const auto question = question_for_staff(tx, who.rights, question_id);
-    if (!may_answer(who.rights, question))
+    const auto question = question_for_staff(tx, staff.rights, question_id);
+    if (!may_answer(staff.rights, question))
         throw request_error(
             error_kind::forbidden, slug::forbidden, "You do not have permission to answer this question.");
     if (!text && !question.waiting_since)
         return;
     if (text)
-        notify_asker_of_answer(tx, question, add_question_message(tx, question, true, who.user_id, *text));
-    tx.exec(update_question_answered, question_id, seen.value_or(static_cast<int>(question.messages.size())));
+        notify_asker_of_answer(tx, question, add_question_message(tx, question, true, staff.user_id, *text));
+    tx.exec(update_question_answered, question_id,
+        seen_messages.value_or(static_cast<int>(question.messages.size())));
     write_audit(tx, by, text ? "question.answer" : "question.close",
         question.course_id ? "course/" + std::to_string(*question.course_id) : "school", nullptr,
         {{"question_id", base::to_string(question_id)}});
 }
 
-void move_questions(db::transaction& tx, const base::uuid& stays, const base::uuid& leaves)
+void move_questions(db::transaction& tx, const base::uuid& target_id, const base::uuid& source_id)
 {
-    tx.exec(lock_asker, leaves);
-    tx.exec(update_asker, stays, leaves);
+    tx.exec(lock_asker, source_id);
+    tx.exec(update_asker, target_id, source_id);
 }
 
 void delete_user_questions(db::transaction& tx, const base::uuid& user_id)

@@ -70,18 +70,18 @@ std::vector<question_thread> find_questions(db::transaction& tx, const question_
 question_thread load_own_question(
     db::transaction& tx, const base::uuid& user_id, const base::uuid& question_id);
 question_thread question_for_staff(
-    db::transaction& tx, const staff_rights& may, const base::uuid& question_id);
+    db::transaction& tx, const staff_rights& rights, const base::uuid& question_id);
 
 struct question_course
 {
     std::int64_t course_id = 0;
     std::string title;
 };
-// What a question of this person can be about: `named` if that course exists, else the person's own courses, else all
+// What a question of this person can be about: `requested_course` if that course exists, else the person's own courses, else all
 // connected ones. A course that is neither the person's nor listed has no title, and is left out unless it is the only
 // choice. `user_id` is nil for an anonymous visitor.
 std::vector<question_course> list_question_courses(
-    db::transaction& tx, const base::uuid& user_id, const std::optional<std::int64_t>& named = {});
+    db::transaction& tx, const base::uuid& user_id, const std::optional<std::int64_t>& requested_course = {});
 
 // The lesson's title, if the course is one of the person's own and has that lesson.
 std::optional<std::string> find_own_lesson_title(db::transaction& tx, const base::uuid& user_id,
@@ -101,16 +101,17 @@ struct new_question
 base::uuid ask_question(db::transaction& tx, const new_question& params);
 
 // Support and ops read questions, and answer none.
-bool may_answer(const staff_rights& may, const question_thread& question);
+bool may_answer(const staff_rights& rights, const question_thread& question);
 
-// Stores the answer and notifies the asker; without `text` the question only stops waiting. `seen`: how many messages
+// Stores the answer and notifies the asker; without `text` the question only stops waiting. `seen_messages`: how many messages
 // the writer has read. If the asker has written more since, the question goes on waiting. Throws `request_error`:
 // naming "text", not_found or forbidden.
-void answer_question(db::transaction& tx, const actor& by, const staff_member& who,
-    const base::uuid& question_id, const std::optional<std::string>& text, const std::optional<int>& seen);
+void answer_question(db::transaction& tx, const actor& by, const staff_member& staff,
+    const base::uuid& question_id, const std::optional<std::string>& text,
+    const std::optional<int>& seen_messages);
 
 // For an account merge.
-void move_questions(db::transaction& tx, const base::uuid& stays, const base::uuid& leaves);
+void move_questions(db::transaction& tx, const base::uuid& target_id, const base::uuid& source_id);
 // For a deleted account: deletes its questions, and its list for all own courses. Its answers stay, unsigned.
 void delete_user_questions(db::transaction& tx, const base::uuid& user_id);
 

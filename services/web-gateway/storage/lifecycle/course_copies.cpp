@@ -96,12 +96,12 @@ int days_to_shift(db::transaction& tx, std::int64_t source_id, const std::string
         return 0;
     if (first_unlock_date.empty())
         throw validation_error("first_unlock_date",
-            texts::say("That course has unlock dates. Select the day of the first one in the copy."));
+            texts::msg("That course has unlock dates. Select the day of the first one in the copy."));
     const auto first = std::ranges::min(dates, {}, &unlock_date_entry::not_before);
     // A copy has no preview, and what a mistyped year unlocks would stay unlocked.
     if (site::calendar_days_until(base::now(), first.time_zone, first_unlock_date, "first_unlock_date") < 0)
         throw validation_error("first_unlock_date",
-            texts::say(
+            texts::msg(
                 "That day has already passed. Select today or a later day. You can move the dates afterwards."));
     return site::calendar_days_until(
         first.not_before, first.time_zone, first_unlock_date, "first_unlock_date");
@@ -159,7 +159,7 @@ void start_course_copy(db::transaction& tx, const actor& by, std::int64_t source
         throw invalid("copy_from", "Settings can be copied only when a course is first connected.");
     if (!may_drop_paywall && has_paywalled_course(tx, {source_id}))
         throw validation_error("copy_without_paywall",
-            texts::say(
+            texts::msg(
                 "That course requires a purchase, but its copy will not. Confirm that students of the copy get the videos without paying."));
     tx.exec(update_copy_source, copy.id, source_id, days_to_shift(tx, source_id, first_unlock_date));
     write_audit(
@@ -178,7 +178,7 @@ void finish_course_copy(db::transaction& tx)
     if (due.empty())
         return;
     actor by;
-    by.who = service_name;
+    by.principal = service_name;
     by.request_id = base::to_string(base::new_uuid());
     const auto copy = require_course(tx, db::get<std::int64_t>(due[0], "course_id"), "course_id");
     const auto source_id = db::get<std::int64_t>(due[0], "pending_copy_from");

@@ -22,25 +22,25 @@ BOOST_DESCRIBE_STRUCT(course_transfer, (), (course_id, email, author_id, expires
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
-constexpr std::string_view renewing_text = say(
+constexpr std::string_view renewing_text = msg(
     "This course cannot be transferred while it has renewing subscriptions, because they never move to another seller.");
 
 // The reasons in catalog.v_transfer_obstacles. The first that applies is shown.
 constexpr std::pair<std::string_view, std::string_view> obstacle_texts[] = {
     {"on_sale",
-        say("This course cannot be transferred while its products or tickets are on sale, because orders and payment accounts never move.")},
+        msg("This course cannot be transferred while its products or tickets are on sale, because orders and payment accounts never move.")},
     {"renewing", renewing_text},
     {"renewing_bundle", renewing_text},
     {"upcoming_event",
-        say("This course cannot be transferred while it has an upcoming event. Cancel the event, or wait until it ends.")},
+        msg("This course cannot be transferred while it has an upcoming event. Cancel the event, or wait until it ends.")},
     {"season_pass",
-        say("This course cannot be transferred while a season pass for the whole shop covers it. Stop selling the pass, then refund the sold ones or wait until they expire.")},
+        msg("This course cannot be transferred while a season pass for the whole shop covers it. Stop selling the pass, then refund the sold ones or wait until they expire.")},
     {"channels",
-        say("This course cannot be transferred while it has Telegram channels or groups, because the new author would control them. Disconnect them first.")},
+        msg("This course cannot be transferred while it has Telegram channels or groups, because the new author would control them. Disconnect them first.")},
     {"shop_access",
-        say("This transfer would give the whole shop to a co-author or team member of its other courses. Ask an administrator to remove that person there, or to give them the same role in this course.")},
+        msg("This transfer would give the whole shop to a co-author or team member of its other courses. Ask an administrator to remove that person there, or to give them the same role in this course.")},
 };
 
 // An address counts if its owner has verified it, or if an admin has written it.
@@ -97,7 +97,7 @@ std::string_view transfer_obstacle(
     db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& author_id)
 {
     if (require_course(tx, course_id, "course_id").source == "environment")
-        return say(
+        return msg(
             "This course cannot be transferred, because its API keys are set in the server configuration.");
     const auto found = tx.exec(select_transfer_obstacles, course_id, author_id);
     const auto reasons = db::get<std::vector<std::string>>(found[0], "reasons");
@@ -105,7 +105,7 @@ std::string_view transfer_obstacle(
         if (std::ranges::count(reasons, reason) > 0)
             return text;
     if (db::get<bool>(found[0], "has_other_authors"))
-        return say("This course has several authors, so only an administrator can transfer it.");
+        return msg("This course has several authors, so only an administrator can transfer it.");
     return {};
 }
 
@@ -145,7 +145,7 @@ void complete_transfer(db::transaction& tx, const base::keyring& keys, const act
     if (entered.stepik_client_id == course.stepik_client_id &&
         !load_own_keys(tx, keys, by, course).stepik_client_id)
         throw validation_error("stepik_client_id",
-            say("This is the Stepik application of the current author. Create your own."));
+            msg("This is the Stepik application of the current author. Create your own."));
     // A Boomstream project may have only one key, which then changes hands with the project.
     const bool is_same_key =
         load_course_keys(tx, keys, course.id).boomstream_api_key == entered.boomstream_api_key.value();
@@ -162,8 +162,8 @@ void complete_transfer(db::transaction& tx, const base::keyring& keys, const act
         remove_team_member(tx, by, course.id, former);
         notify_former_author(tx, by, former, course.id,
             is_same_key
-                ? say("The transfer was accepted. The course no longer uses your Stepik application. The new author entered the same Boomstream key, so tell them before you change it.")
-                : say("The transfer was accepted. The course no longer uses your Stepik and Boomstream keys."));
+                ? msg("The transfer was accepted. The course no longer uses your Stepik application. The new author entered the same Boomstream key, so tell them before you change it.")
+                : msg("The transfer was accepted. The course no longer uses your Stepik and Boomstream keys."));
     }
     audit_transfer(tx, by, "course.transfer", course.id);
 }

@@ -7,13 +7,13 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(
-    agenda_item, (), (kind, courses, n, since, path, currency, amount, title, time_zone, is_at_venue))
+    agenda_item, (), (kind, courses, count, since, path, currency, amount, title, time_zone, is_at_venue))
 
 namespace {
 
 // A slice whose view forgets `since` must not stop the menu, and with the menu the readiness of the whole site.
 constexpr db::statement select_agenda_items{"accounts.select_agenda_items", R"(
-    select kind, courses, count(*) as n, coalesce(min(since), now()) as since,
+    select kind, courses, count(*) as count, coalesce(min(since), now()) as since,
       coalesce((array_agg(path order by since))[1], '') as path,
       coalesce((array_agg(title order by since))[1], '') as title,
       coalesce((array_agg(time_zone order by since))[1], 'UTC') as time_zone,
@@ -27,20 +27,21 @@ constexpr db::statement select_agenda_items{"accounts.select_agenda_items", R"(
 
 } // namespace
 
-bool agenda_item::is_visible_to(const site::staff_rights& may, bool to_change) const
+bool agenda_item::is_visible_to(const site::staff_rights& rights, bool to_change) const
 {
     if (!courses)
-        return to_change ? may.can_edit_any() : may.is_staff();
-    if (to_change ? may.changes_all : may.sees_all)
+        return to_change ? rights.can_edit_any() : rights.is_staff();
+    if (to_change ? rights.changes_all : rights.sees_all)
         return true;
-    return !courses->empty() && std::ranges::all_of(*courses, [&](auto id) { return may.own.contains(id); });
+    return !courses->empty() &&
+           std::ranges::all_of(*courses, [&](auto id) { return rights.own_courses.contains(id); });
 }
 
-std::vector<agenda_item> find_agenda_items(db::transaction& tx, const site::staff_rights& may,
+std::vector<agenda_item> find_agenda_items(db::transaction& tx, const site::staff_rights& rights,
     const std::vector<std::string>& kinds, const std::vector<std::string>& news, base::time_point midnight)
 {
     return db::read_all<agenda_item>(
-        tx.exec(select_agenda_items, kinds, news, midnight, may.viewable_courses()));
+        tx.exec(select_agenda_items, kinds, news, midnight, rights.viewable_courses()));
 }
 
 } // namespace coursegate::web_gateway

@@ -138,13 +138,13 @@ std::vector<last_passed> count_by_furthest_lesson(db::transaction& tx, std::int6
 }
 
 std::vector<segment_student> list_segment_students(db::transaction& tx, std::int64_t course_id,
-    student_segment which, const std::optional<std::int64_t>& lesson_id,
+    student_segment segment, const std::optional<std::int64_t>& lesson_id,
     const std::optional<std::int64_t>& after, int limit)
 {
     const auto rows =
-        which == student_segment::passed
+        segment == student_segment::passed
             ? tx.exec(select_passed, course_id, lesson_id, after, limit)
-            : tx.exec(select_enrolled, course_id, which == student_segment::active, after, limit);
+            : tx.exec(select_enrolled, course_id, segment == student_segment::active, after, limit);
     return db::read_all<segment_student>(rows);
 }
 

@@ -88,7 +88,7 @@ BOOST_DESCRIBE_STRUCT(
 
 // Ascending by Stepik id; `after` is the last id of the previous page. `lesson_id` is for `passed`.
 std::vector<segment_student> list_segment_students(db::transaction& tx, std::int64_t course_id,
-    student_segment which, const std::optional<std::int64_t>& lesson_id,
+    student_segment segment, const std::optional<std::int64_t>& lesson_id,
     const std::optional<std::int64_t>& after, int limit);
 
 } // namespace coursegate::web_gateway

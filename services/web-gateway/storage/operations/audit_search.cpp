@@ -53,9 +53,9 @@ void fill_in_emails(db::transaction& tx, std::vector<audit_row>& rows)
 {
     std::vector<base::uuid> ids;
     for (auto& row : rows) {
-        row.who_id = parse_user_target(row.actor);
+        row.actor_id = parse_user_target(row.actor);
         row.target_id = parse_user_target(row.target);
-        for (const auto& id : {row.who_id, row.target_id})
+        for (const auto& id : {row.actor_id, row.target_id})
             if (id)
                 ids.push_back(*id);
     }
@@ -69,7 +69,7 @@ void fill_in_emails(db::transaction& tx, std::vector<audit_row>& rows)
         return found == emails.end() ? std::string() : found->second;
     };
     for (auto& r : rows) {
-        r.who_email = email_in(r.who_id);
+        r.actor_email = email_in(r.actor_id);
         r.target_email = email_in(r.target_id);
     }
 }

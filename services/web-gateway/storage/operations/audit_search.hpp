@@ -19,8 +19,8 @@ struct audit_row
     std::int64_t id = 0;
     base::time_point at{};
     std::string actor;
-    std::optional<base::uuid> who_id{}; // these two: of "user/<id>"
-    std::string who_email;
+    std::optional<base::uuid> actor_id{}; // these two: of "user/<id>"
+    std::string actor_email;
     std::optional<std::string> on_behalf_of{};
     std::string action;
     std::string target;

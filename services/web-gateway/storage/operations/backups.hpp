@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 
 struct backup_state
 {
-    std::string what; // "backup", "proof", "archive"
+    std::string kind; // "backup", "proof", "archive"
     double age_seconds =
         0; // of the last success; 1e9: there was none. Of the archive: how long it has been stuck
     bool has_failed = false;

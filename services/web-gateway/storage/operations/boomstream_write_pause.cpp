@@ -41,7 +41,7 @@ std::optional<write_pause> find_write_pause(db::transaction& tx)
 
 void pause_writes(db::transaction& tx, const actor& by)
 {
-    if (tx.exec(insert_pause, by.name(), by.why.value_or("")).affected_rows() == 1)
+    if (tx.exec(insert_pause, by.name(), by.reason.value_or("")).affected_rows() == 1)
         write_audit(tx, by, "boomstream.pause", std::string(target), nullptr, {{"paused", true}});
 }
 

@@ -25,7 +25,7 @@ struct write_pause
 // Nothing if writes are not paused.
 std::optional<write_pause> find_write_pause(db::transaction& tx);
 
-// Each writes its audit row and is idempotent. `by.why` is the reason.
+// Each writes its audit row and is idempotent. `by.reason` is the reason.
 void pause_writes(db::transaction& tx, const actor& by);
 void resume_writes(db::transaction& tx, const actor& by);
 

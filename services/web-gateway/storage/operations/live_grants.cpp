@@ -91,22 +91,22 @@ std::vector<live_grant> find_grants(
 }
 
 std::vector<live_grant> find_affected_grants(
-    db::transaction& tx, const live_filter& filter, const affected_grants& which)
+    db::transaction& tx, const live_filter& filter, const affected_grants& affected)
 {
     std::vector<std::int64_t> courses, lessons, students;
-    for (const auto& pass : which.passes) {
+    for (const auto& pass : affected.passes) {
         courses.push_back(pass.course_id);
         lessons.push_back(pass.lesson_id);
         students.push_back(pass.stepik_user_id);
     }
     std::vector<base::uuid> notified_users;
     std::vector<std::int64_t> notified_courses, notified_lessons;
-    for (const auto& notification : which.notifications) {
+    for (const auto& notification : affected.notifications) {
         notified_users.push_back(notification.user_id);
         notified_courses.push_back(notification.course_id);
         notified_lessons.push_back(notification.lesson_id);
     }
-    const auto ids = db::column<base::uuid>(tx.exec(select_affected, which.ids, courses, lessons, students,
+    const auto ids = db::column<base::uuid>(tx.exec(select_affected, affected.ids, courses, lessons, students,
                                                 notified_users, notified_courses, notified_lessons),
         "grant_id");
     return read_grants(tx.exec(select_live_grants, filter.visible_courses, filter.course_id, filter.lesson_id,

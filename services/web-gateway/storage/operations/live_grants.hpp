@@ -77,7 +77,7 @@ struct affected_grants
 };
 // The grants that match the filter, the last changed first.
 std::vector<live_grant> find_affected_grants(
-    db::transaction& tx, const live_filter& filter, const affected_grants& which);
+    db::transaction& tx, const live_filter& filter, const affected_grants& affected);
 
 // Seconds from the earliest possible time of a pass to the unlocked video. Counts only new passes: a backfill says
 // nothing about speed.

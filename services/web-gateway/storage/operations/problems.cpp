@@ -49,16 +49,17 @@ std::vector<problem_student> list_problem_students(
     return out;
 }
 
-std::vector<staff_problem> list_staff_problems(db::transaction& tx, const site::staff_rights& may, int limit)
+std::vector<staff_problem> list_staff_problems(
+    db::transaction& tx, const site::staff_rights& rights, int limit)
 {
-    const auto found = faults::load_faults(tx, faults::readers_for_rights(may), limit);
+    const auto found = faults::load_faults(tx, faults::readers_for_rights(rights), limit);
     if (found.empty())
         return {};
     std::vector<base::uuid> students;
     for (const auto& f : found)
         students.push_back(f.user_id.value_or(base::uuid()));
     std::vector<staff_problem> out;
-    for (const auto& row : tx.exec(select_students, students, may.viewable_courses()))
+    for (const auto& row : tx.exec(select_students, students, rights.viewable_courses()))
         out.push_back(
             {found[out.size()], db::get<std::string>(row, "email"), db::get<std::string>(row, "name")});
     add_lesson_ids(tx, out);

@@ -23,7 +23,8 @@ struct staff_problem : faults::fault
 };
 
 // At most `limit`, in the order of faults::read.
-std::vector<staff_problem> list_staff_problems(db::transaction& tx, const site::staff_rights& may, int limit);
+std::vector<staff_problem> list_staff_problems(
+    db::transaction& tx, const site::staff_rights& rights, int limit);
 
 struct problem_student
 {

@@ -21,7 +21,7 @@ constexpr db::statement select_contact_activity{"accounts.select_contact_activit
 } // namespace
 
 std::vector<activity_section> load_contact_activity(
-    db::transaction& tx, const site::visitor& who, const base::uuid& user_id)
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& user_id)
 {
     const auto rows = tx.exec(select_contact_activity, user_id);
     std::set<std::string> of_modules;
@@ -33,7 +33,7 @@ std::vector<activity_section> load_contact_activity(
     for (const auto& k : slices::row_kinds("accounts.v_contact_activity"))
         kinds.push_back({k.name, k.title, k.needs});
     std::ranges::stable_partition(kinds, [&](const activity_kind& k) { return of_modules.contains(k.name); });
-    return visible_activity(who, kinds, db::read_all<activity_row>(rows));
+    return visible_activity(viewer, kinds, db::read_all<activity_row>(rows));
 }
 
 } // namespace coursegate::web_gateway

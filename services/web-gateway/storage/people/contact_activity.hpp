@@ -7,8 +7,8 @@
 
 namespace coursegate::web_gateway {
 
-// The sections that `who` may read, each with its newest row first. It does not check that the person is a contact.
+// The sections that `viewer` may read, each with its newest row first. It does not check that the person is a contact.
 std::vector<activity_section> load_contact_activity(
-    db::transaction& tx, const site::visitor& who, const base::uuid& user_id);
+    db::transaction& tx, const site::visitor& viewer, const base::uuid& user_id);
 
 } // namespace coursegate::web_gateway

@@ -42,55 +42,55 @@ constexpr db::statement delete_one_note{"accounts.delete_one_note", R"(
     delete from accounts.contact_notes where note_id = $1 and user_id = $2 and ($3::bigint[] is null or course_id = any ($3))
     returning course_id)"};
 
-void audit_contact_note(db::transaction& tx, const actor& by, std::string_view what,
+void audit_contact_note(db::transaction& tx, const actor& by, std::string_view action,
     const base::uuid& user_id, std::int64_t course_id, const base::uuid& note_id)
 {
-    write_audit(tx, by, what, audit_user_name(user_id) + "/course/" + std::to_string(course_id), nullptr,
+    write_audit(tx, by, action, audit_user_name(user_id) + "/course/" + std::to_string(course_id), nullptr,
         {{"note_id", base::to_string(note_id)}});
 }
 
 } // namespace
 
 std::vector<contact_note> list_contact_notes(
-    db::transaction& tx, const staff_rights& may, const base::uuid& user_id)
+    db::transaction& tx, const staff_rights& rights, const base::uuid& user_id)
 {
-    return db::read_all<contact_note>(tx.exec(select_contact_notes, user_id, may.viewable_courses()));
+    return db::read_all<contact_note>(tx.exec(select_contact_notes, user_id, rights.viewable_courses()));
 }
 
 std::vector<site::course_title> courses_for_note(
-    db::transaction& tx, const staff_rights& may, const base::uuid& user_id)
+    db::transaction& tx, const staff_rights& rights, const base::uuid& user_id)
 {
     std::vector<site::course_title> out;
-    for (const auto& r : tx.exec(select_note_courses, user_id, may.editable_courses()))
+    for (const auto& r : tx.exec(select_note_courses, user_id, rights.editable_courses()))
         out.push_back({db::get<std::int64_t>(r, "course_id"), db::get<std::string>(r, "title")});
     return out;
 }
 
-void add_contact_note(db::transaction& tx, const actor& by, const staff_member& who,
+void add_contact_note(db::transaction& tx, const actor& by, const staff_member& staff,
     const base::uuid& user_id, const contact_note& note)
 {
     lock_user_row(
         tx, user_id); // an erasure or a merge either sees this note, or has ended the account before
-    require_student(tx, scope_of(who), user_id);
-    require_can_edit(who.rights, note.course_id);
+    require_student(tx, scope_of(staff), user_id);
+    require_can_edit(staff.rights, note.course_id);
     require_course(tx, note.course_id, "course");
     const auto text = site::validate_plain_text(note.text, "text", max_contact_note_length);
     const auto earlier = db::get_first<int>(
-        tx.exec(insert_contact_note, note.note_id, user_id, note.course_id, text, who.user_id), "earlier");
+        tx.exec(insert_contact_note, note.note_id, user_id, note.course_id, text, staff.user_id), "earlier");
     if (!earlier)
         return;
     if (*earlier >= max_contact_notes)
         throw site::validation_error("text",
-            texts::say("A contact can have up to {n} notes. Delete an old one first."),
+            texts::msg("A contact can have up to {n} notes. Delete an old one first."),
             {{"n", std::to_string(max_contact_notes)}});
     audit_contact_note(tx, by, "contact_note.add", user_id, note.course_id, note.note_id);
 }
 
-void delete_contact_note(db::transaction& tx, const actor& by, const staff_member& who,
+void delete_contact_note(db::transaction& tx, const actor& by, const staff_member& staff,
     const base::uuid& user_id, const base::uuid& note_id)
 {
-    require_student(tx, scope_of(who), user_id);
-    for (const auto& r : tx.exec(delete_one_note, note_id, user_id, who.rights.editable_courses()))
+    require_student(tx, scope_of(staff), user_id);
+    for (const auto& r : tx.exec(delete_one_note, note_id, user_id, staff.rights.editable_courses()))
         audit_contact_note(
             tx, by, "contact_note.delete", user_id, db::get<std::int64_t>(r, "course_id"), note_id);
 }

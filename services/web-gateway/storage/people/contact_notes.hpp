@@ -25,17 +25,17 @@ struct contact_note
 
 // The newest first.
 std::vector<contact_note> list_contact_notes(
-    db::transaction& tx, const staff_rights& may, const base::uuid& user_id);
+    db::transaction& tx, const staff_rights& rights, const base::uuid& user_id);
 
-// The courses in which `may` allows a note. If the person is a contact of some of them, only these.
+// The courses in which `rights` allows a note. If the person is a contact of some of them, only these.
 std::vector<site::course_title> courses_for_note(
-    db::transaction& tx, const staff_rights& may, const base::uuid& user_id);
+    db::transaction& tx, const staff_rights& rights, const base::uuid& user_id);
 
 // Both are audited, without the text, and a repeat changes nothing. They throw `request_error`: not_found for a person
-// or course that `who` may not see, forbidden, or invalid (naming "text").
-void add_contact_note(db::transaction& tx, const actor& by, const staff_member& who,
+// or course that `staff` may not see, forbidden, or invalid (naming "text").
+void add_contact_note(db::transaction& tx, const actor& by, const staff_member& staff,
     const base::uuid& user_id, const contact_note& note);
-void delete_contact_note(db::transaction& tx, const actor& by, const staff_member& who,
+void delete_contact_note(db::transaction& tx, const actor& by, const staff_member& staff,
     const base::uuid& user_id, const base::uuid& note_id);
 
 } // namespace coursegate::web_gateway

@@ -46,11 +46,11 @@ constexpr db::statement select_courses_sharing_videos{"accounts.select_courses_s
     order by 1)"};
 
 courses::student_course lock_student_course(
-    db::transaction& tx, const staff_member& who, const base::uuid& user_id, std::int64_t course_id)
+    db::transaction& tx, const staff_member& staff, const base::uuid& user_id, std::int64_t course_id)
 {
-    site::require_can_edit(who.rights, course_id, "course_id");
+    site::require_can_edit(staff.rights, course_id, "course_id");
     lock_user_row(tx, user_id); // against a second change, a merge and the account's deletion
-    return require_student_course(tx, who, user_id, course_id);
+    return require_student_course(tx, staff, user_id, course_id);
 }
 
 nlohmann::json closure_audit_json(const std::optional<courses::course_closure>& closure)
@@ -75,10 +75,10 @@ void record_closure_change(db::transaction& tx, const actor& by, const base::uui
 
 } // namespace
 
-void close_course(db::transaction& tx, const staff_member& who, const actor& by, const base::uuid& user_id,
+void close_course(db::transaction& tx, const staff_member& staff, const actor& by, const base::uuid& user_id,
     std::int64_t course_id)
 {
-    const auto before = lock_student_course(tx, who, user_id, course_id).closure;
+    const auto before = lock_student_course(tx, staff, user_id, course_id).closure;
     if (before && before->message_to_student == by.message_to_student)
         return;
     tx.exec(upsert_course_closure, user_id, course_id, by.message_to_student);
@@ -86,10 +86,10 @@ void close_course(db::transaction& tx, const staff_member& who, const actor& by,
         tx, by, user_id, course_id, before, courses::course_closure{{}, by.message_to_student});
 }
 
-void reopen_course(db::transaction& tx, const staff_member& who, const actor& by, const base::uuid& user_id,
+void reopen_course(db::transaction& tx, const staff_member& staff, const actor& by, const base::uuid& user_id,
     std::int64_t course_id)
 {
-    const auto before = lock_student_course(tx, who, user_id, course_id);
+    const auto before = lock_student_course(tx, staff, user_id, course_id);
     if (!before.closure)
         return;
     tx.exec(delete_course_closure, user_id, course_id);
@@ -99,10 +99,10 @@ void reopen_course(db::transaction& tx, const staff_member& who, const actor& by
     // The videos that come back are not new, so nothing else announces them.
     events::notification_requested notification(events::sender::course_update(course_id, false), user_id,
         "course-reopened/" + base::to_string(base::new_uuid()),
-        texts::say("“{course}” is open for you again"),
-        texts::say("The author has reopened the course. You can continue where you left off."),
+        texts::msg("“{course}” is open for you again"),
+        texts::msg("The author has reopened the course. You can continue where you left off."),
         {{"course", before.course.name()}});
-    notification.set_link("/dashboard?course=" + std::to_string(course_id), texts::say("Go to lessons"));
+    notification.set_link("/dashboard?course=" + std::to_string(course_id), texts::msg("Go to lessons"));
     outbox::add(tx, service_name, notification, site::cause_of(by));
 }
 

@@ -18,9 +18,9 @@ namespace coursegate::web_gateway {
 
 // The student reads `by.message_to_student`. Closing a closed course only replaces that message. Reopening notifies the
 // student. Both functions throw `request_error`: as require_student_course(), and forbidden.
-void close_course(db::transaction& tx, const staff_member& who, const actor& by, const base::uuid& user_id,
+void close_course(db::transaction& tx, const staff_member& staff, const actor& by, const base::uuid& user_id,
     std::int64_t course_id);
-void reopen_course(db::transaction& tx, const staff_member& who, const actor& by, const base::uuid& user_id,
+void reopen_course(db::transaction& tx, const staff_member& staff, const actor& by, const base::uuid& user_id,
     std::int64_t course_id);
 
 // The other courses whose codes play videos of this one for the student, even while this one is closed.

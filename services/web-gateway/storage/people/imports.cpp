@@ -31,7 +31,7 @@ BOOST_DESCRIBE_STRUCT(import_row, (),
 
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr db::statement insert_import{"accounts.insert_import",
     "insert into accounts.imports (import_id, user_id, file_name, unused_columns, encoding, separator, course_id,"
@@ -142,10 +142,10 @@ std::string encrypt_access_code(
 }
 
 base::secret decrypt_access_code(
-    const base::keyring& keys, const base::uuid& import_id, int line, const std::string& box)
+    const base::keyring& keys, const base::uuid& import_id, int line, const std::string& ciphertext)
 {
     const auto row = base::to_string(import_id) + "/" + std::to_string(line);
-    auto code = keys.decrypt({"accounts.import_rows", "code_ciphertext", row}, box);
+    auto code = keys.decrypt({"accounts.import_rows", "code_ciphertext", row}, ciphertext);
     if (!code.has_value())
         throw std::runtime_error("the code of import row " + row + " could not be decrypted with SECRET_KEY");
     return std::move(*code);
@@ -194,7 +194,7 @@ existing_accounts load_existing_accounts(db::transaction& tx, const staff_member
     if (upload.course_id) {
         std::vector<base::uuid> users;
         for (const auto& [email, account] : out.accounts)
-            users.push_back(account.who.id);
+            users.push_back(account.user.id);
         out.expiries = load_student_expiries(tx, users, *upload.course_id);
     }
     out.stepik_ids = classify_stepik_ids(tx, by.name, ids);
@@ -210,13 +210,13 @@ struct row_plan
 
 // Leaves out a Stepik ID that another user has. With an end of access, the row is refused instead: that end would miss
 // the account that watches the videos.
-void drop_taken_stepik_id(const existing_accounts& others, const new_import& upload, student_row& student)
+void drop_taken_stepik_id(const existing_accounts& existing, const new_import& upload, student_row& student)
 {
     if (student.error || !student.values.stepik_user_id ||
-        others.stepik_ids.at(*student.values.stepik_user_id) != stepik_id_status::duplicate)
+        existing.stepik_ids.at(*student.values.stepik_user_id) != stepik_id_status::duplicate)
         return;
-    if (const auto known = others.accounts.find(base::to_lower(student.values.email));
-        known != others.accounts.end() &&
+    if (const auto known = existing.accounts.find(base::to_lower(student.values.email));
+        known != existing.accounts.end() &&
         !missing_field_updates(known->second, student.values).stepik_user_id)
         return;
     row_error taken{"stepik_user_id", std::string(slug::duplicate)};
@@ -227,13 +227,13 @@ void drop_taken_stepik_id(const existing_accounts& others, const new_import& upl
         student.add_warning(std::move(taken));
 }
 
-row_plan plan_import_row(const existing_accounts& others, const student_row& student)
+row_plan plan_import_row(const existing_accounts& existing, const student_row& student)
 {
     if (student.error)
         return {import_outcome::refused, *student.error};
     row_plan out{import_outcome::new_, student.warning.value_or(row_error{})};
-    if (const auto known = others.accounts.find(base::to_lower(student.values.email));
-        known != others.accounts.end())
+    if (const auto known = existing.accounts.find(base::to_lower(student.values.email));
+        known != existing.accounts.end())
     {
         const auto changes = missing_field_updates(known->second, student.values);
         out.outcome = changes.empty() ? import_outcome::known : import_outcome::fills;
@@ -251,11 +251,11 @@ std::vector<student_row> match_stepik_owners(
     auto rows = upload.table.rows;
     if (!upload.course_id)
         return rows;
-    std::set<std::string> named;
+    std::set<std::string> seen_emails;
     std::map<std::int64_t, student_row*> by_id;
     std::vector<std::int64_t> ids;
     for (auto& student : rows) {
-        named.insert(base::to_lower(student.values.email));
+        seen_emails.insert(base::to_lower(student.values.email));
         if (!student.error && student.values.stepik_user_id) {
             by_id[*student.values.stepik_user_id] = &student;
             ids.push_back(*student.values.stepik_user_id);
@@ -265,28 +265,28 @@ std::vector<student_row> match_stepik_owners(
         const auto id = db::get<std::int64_t>(owner, "stepik_user_id");
         new_user values;
         values.email = db::get<std::string>(owner, "email");
-        if (named.contains(base::to_lower(values.email)))
+        if (seen_emails.contains(base::to_lower(values.email)))
             continue;
         const auto seen = find_accounts_by_emails(tx, by, {values.email}, true);
-        if (!seen.empty() && seen.begin()->second.who.stepik_user_id == id)
+        if (!seen.empty() && seen.begin()->second.user.stepik_user_id == id)
             by_id.at(id)->values = std::move(values);
     }
     return rows;
 }
 
 imported_access plan_row_access(
-    const existing_accounts& others, const new_import& upload, const student_row& student)
+    const existing_accounts& existing, const new_import& upload, const student_row& student)
 {
     if (!upload.course_id)
         return {};
     std::optional<stored_expiry> stored;
-    if (const auto known = others.accounts.find(base::to_lower(student.values.email));
-        known != others.accounts.end())
-        stored = others.expiries.at(known->second.who.id);
+    if (const auto known = existing.accounts.find(base::to_lower(student.values.email));
+        known != existing.accounts.end())
+        stored = existing.expiries.at(known->second.user.id);
     return plan_imported_access(stored, upload.legacy_rows.at(student.line).access_until, base::now());
 }
 
-void save_legacy_rows(db::transaction& tx, const existing_accounts& others, const new_import& upload,
+void save_legacy_rows(db::transaction& tx, const existing_accounts& existing, const new_import& upload,
     const std::vector<student_row>& rows)
 {
     std::vector<std::int64_t> lines, telegram_ids;
@@ -295,7 +295,7 @@ void save_legacy_rows(db::transaction& tx, const existing_accounts& others, cons
         const auto& legacy = upload.legacy_rows.at(student.line);
         lines.push_back(student.line);
         ends.push_back(legacy.access_until ? base::to_iso8601(*legacy.access_until) : "");
-        effects.emplace_back(plan_row_access(others, upload, student).effect);
+        effects.emplace_back(plan_row_access(existing, upload, student).effect);
         telegram_ids.push_back(legacy.telegram_id);
         google_subs.push_back(legacy.google_sub);
     }
@@ -321,7 +321,7 @@ import_outcome fill_missing_fields(
     const auto changes = missing_field_updates(found.begin()->second, params);
     if (changes.empty())
         return import_outcome::known;
-    apply_user_changes(tx, by, found.begin()->second.who.id, changes);
+    apply_user_changes(tx, by, found.begin()->second.user.id, changes);
     return import_outcome::filled;
 }
 
@@ -357,11 +357,12 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
         if (db::get<import_outcome>(row, "outcome") == import_outcome::fills)
             plan.outcome = fill_missing_fields(tx, by, importer, params);
         else {
-            const auto made = create_user(tx, keys, by, params);
-            for (const auto& who : identities)
-                link_imported_identity(tx, by, made.user.id, who);
-            if (made.generated_code)
-                kept_code = db::bytea_param(encrypt_access_code(keys, import_id, line, *made.generated_code));
+            const auto created = create_user(tx, keys, by, params);
+            for (const auto& identity : identities)
+                link_imported_identity(tx, by, created.user.id, identity);
+            if (created.generated_code)
+                kept_code =
+                    db::bytea_param(encrypt_access_code(keys, import_id, line, *created.generated_code));
         }
     }
     catch (const request_error& error) { // thrown before anything was written
@@ -375,7 +376,7 @@ void apply_import_row(db::transaction& tx, const base::keyring& keys, const acto
     {
         const auto until = db::get_optional<base::time_point>(row, "access_until");
         for (const auto& [email, account] : find_accounts_by_emails(tx, importer, {params.email}, true))
-            if (import_student_expiry(tx, by, account.who.id, *course_id, until) &&
+            if (import_student_expiry(tx, by, account.user.id, *course_id, until) &&
                 plan.outcome == import_outcome::known)
                 plan.outcome = import_outcome::filled;
     }
@@ -394,23 +395,23 @@ void save_import_preview(
     if (db::get<std::int64_t>(tx.exec(count_started_rows, upload.user_id)[0], "started") >= max_started_rows)
         throw site::invalid("table",
             input::error_message{
-                std::string(texts::say(
+                std::string(texts::msg(
                     "You have reached the daily import limit of {n} rows. Please try again tomorrow.")),
                 {{"n", std::to_string(max_started_rows)}}});
     const auto importer = load_importer(tx, upload.user_id);
     if (upload.course_id)
         site::require_can_edit(importer.rights, *upload.course_id, "legacy.course_id");
     auto rows = match_stepik_owners(tx, importer, upload);
-    const auto others = load_existing_accounts(tx, importer, upload, rows);
+    const auto existing = load_existing_accounts(tx, importer, upload, rows);
     std::vector<std::int64_t> lines;
     std::vector<std::int64_t> stepik_ids;
     std::vector<std::string> emails, first_names, last_names, boxes, locales, outcomes, columns, reasons,
         phones, text, fills;
     for (auto& student : rows) {
-        drop_taken_stepik_id(others, upload, student);
-        auto plan = plan_import_row(others, student);
+        drop_taken_stepik_id(existing, upload, student);
+        auto plan = plan_import_row(existing, student);
         if ((plan.outcome == import_outcome::known || plan.outcome == import_outcome::fills) &&
-            plan_row_access(others, upload, student).is_changed)
+            plan_row_access(existing, upload, student).is_changed)
             plan = {import_outcome::fills, plan.error,
                 plan.fills + (plan.fills.empty() ? "" : ",") + "access_until"};
         const bool is_new = plan.outcome == import_outcome::new_;
@@ -439,7 +440,7 @@ void save_import_preview(
     tx.exec(insert_rows, upload.import_id, lines, emails, first_names, last_names, stepik_ids,
         db::bytea_array_param(boxes), locales, outcomes, columns, reasons, phones, text, fills);
     if (!upload.legacy_rows.empty())
-        save_legacy_rows(tx, others, upload, rows);
+        save_legacy_rows(tx, existing, upload, rows);
     tx.exec(delete_left, upload.user_id, max_import_previews);
     write_audit(tx, by, "import.upload",
         audit_user_name(upload.user_id) + "/import/" + base::to_string(upload.import_id), nullptr,
@@ -465,15 +466,15 @@ std::vector<import_row> list_import_rows(db::transaction& tx, const base::keyrin
     for (const auto& row : tx.exec(select_import_rows, import_id, filter.outcome, after, limit,
              filter.is_unlinked, filter.has_warnings_first))
     {
-        auto one = db::read<import_row>(row);
+        auto item = db::read<import_row>(row);
         // In the list of unlinked students, the state of the link matters more than what was left out.
         if (auto column = db::get<std::string>(row, "error_column"); !column.empty() && !filter.is_unlinked)
-            one.error = row_error{std::move(column), db::get<std::string>(row, "error_reason"),
+            item.error = row_error{std::move(column), db::get<std::string>(row, "error_reason"),
                 deserialize_row_error(db::get_optional<std::string>(row, "error_message"))};
-        if (one.outcome == import_outcome::created && !row["code_ciphertext"].is_null())
-            one.generated_code =
-                decrypt_access_code(keys, import_id, one.line, db::get_bytes(row, "code_ciphertext"));
-        out.push_back(std::move(one));
+        if (item.outcome == import_outcome::created && !row["code_ciphertext"].is_null())
+            item.generated_code =
+                decrypt_access_code(keys, import_id, item.line, db::get_bytes(row, "code_ciphertext"));
+        out.push_back(std::move(item));
     }
     return out;
 }
@@ -489,8 +490,8 @@ std::set<int> staff_account_lines(db::transaction& tx, const base::uuid& import_
 bool start_import(
     db::transaction& tx, const actor& by, const base::uuid& user_id, const base::uuid& import_id)
 {
-    const auto started =
-        tx.exec(update_started, user_id, import_id, by.request_id, by.address, by.who == site::admin_token);
+    const auto started = tx.exec(
+        update_started, user_id, import_id, by.request_id, by.address, by.principal == site::admin_token);
     if (started.empty())
         return false;
     const auto view = find_import(tx, user_id, import_id);
@@ -508,10 +509,10 @@ bool process_import_batch(db::transaction& tx, const base::keyring& keys, int ma
         return false;
     const auto import_id = db::get<base::uuid>(found[0], "import_id");
     actor by;
-    by.who = audit_user_name(db::get<base::uuid>(found[0], "user_id"));
+    by.principal = audit_user_name(db::get<base::uuid>(found[0], "user_id"));
     by.request_id = db::get<std::string>(found[0], "request_id");
     by.address = db::get<std::string>(found[0], "address");
-    by.why = "import of " + db::get<std::string>(found[0], "file_name");
+    by.reason = "import of " + db::get<std::string>(found[0], "file_name");
     const auto importer = load_importer(tx, db::get<base::uuid>(found[0], "user_id"));
     const auto rows = tx.exec(select_waiting_import_rows, import_id, max_rows);
     for (const auto& r : rows)

@@ -17,7 +17,7 @@ constexpr db::statement select_accounts{"accounts.select_accounts", R"(
     select distinct on (lower(u.email)) u.id, lower(u.email) as email, u.first_name, u.last_name,
       coalesce(u.stepik_user_id, u.pending_stepik_user_id) as stepik_user_id, u.phone,
       case when u.created_by = $3 and accounts.creator_has_access(u) then u.created_by else '' end as created_by,
-      exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff, accounts.has_signed_in(u.id) as has_come_in
+      exists (select 1 from accounts.user_roles r where r.user_id = u.id) as is_staff, accounts.has_signed_in(u.id) as has_signed_in
     from accounts.users u where lower(u.email) in (select lower(e) from unnest($4::text[]) as e)
       and ($1 or 'user/' || u.id = $3 or ($5 and u.created_by = $3)
         or exists (select from accounts.students_in_scope(false, $2, $3) s where s.id = u.id))
@@ -33,20 +33,20 @@ std::map<std::string, incomplete_account> find_accounts_by_emails(db::transactio
     for (const auto& row :
         tx.exec(select_accounts, scope.everybody, scope.courses, scope.creator, emails, with_all_created))
     {
-        incomplete_account one;
-        one.who.id = db::get<base::uuid>(row, "id");
-        one.who.email = db::get<std::string>(row, "email");
-        one.who.first_name = db::get<std::string>(row, "first_name");
-        one.who.last_name = db::get<std::string>(row, "last_name");
-        one.who.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
-        one.who.phone = db::get_optional<std::string>(row, "phone");
+        incomplete_account account;
+        account.user.id = db::get<base::uuid>(row, "id");
+        account.user.email = db::get<std::string>(row, "email");
+        account.user.first_name = db::get<std::string>(row, "first_name");
+        account.user.last_name = db::get<std::string>(row, "last_name");
+        account.user.stepik_user_id = db::get_optional<std::int64_t>(row, "stepik_user_id");
+        account.user.phone = db::get_optional<std::string>(row, "phone");
         const bool is_staff = db::get<bool>(row, "is_staff");
         const auto created_by = db::get<std::string>(row, "created_by");
-        one.can_edit_names = by.may_change_account(is_staff, created_by);
-        one.can_edit_sign_in =
-            by.may_edit_sign_in_methods(is_staff, created_by, db::get<bool>(row, "has_come_in"));
-        auto email = one.who.email;
-        out.emplace(std::move(email), std::move(one));
+        account.can_edit_names = by.may_change_account(is_staff, created_by);
+        account.can_edit_sign_in =
+            by.may_edit_sign_in_methods(is_staff, created_by, db::get<bool>(row, "has_signed_in"));
+        auto email = account.user.email;
+        out.emplace(std::move(email), std::move(account));
     }
     return out;
 }
@@ -54,13 +54,13 @@ std::map<std::string, incomplete_account> find_accounts_by_emails(db::transactio
 user_changes missing_field_updates(const incomplete_account& account, const new_user& params)
 {
     user_changes out;
-    if (account.can_edit_names && account.who.first_name.empty() && !params.first_name.empty())
+    if (account.can_edit_names && account.user.first_name.empty() && !params.first_name.empty())
         out.first_name = params.first_name;
-    if (account.can_edit_names && account.who.last_name.empty() && !params.last_name.empty())
+    if (account.can_edit_names && account.user.last_name.empty() && !params.last_name.empty())
         out.last_name = params.last_name;
-    if (account.can_edit_sign_in && !account.who.stepik_user_id && params.stepik_user_id)
+    if (account.can_edit_sign_in && !account.user.stepik_user_id && params.stepik_user_id)
         out.stepik_user_id.emplace(params.stepik_user_id);
-    if (account.can_edit_sign_in && !account.who.phone && params.phone)
+    if (account.can_edit_sign_in && !account.user.phone && params.phone)
         out.phone.emplace(params.phone);
     return out;
 }

@@ -15,7 +15,7 @@ namespace coursegate::web_gateway {
 
 struct incomplete_account
 {
-    user who;
+    web_gateway::user user;
     // Whether the importer may change these fields (staff_member).
     bool can_edit_names = false;
     bool can_edit_sign_in = false; // phone and Stepik ID

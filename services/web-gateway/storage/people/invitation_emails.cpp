@@ -72,7 +72,7 @@ void require_queue_capacity(db::transaction& tx, const base::uuid& host_id)
     if (db::get<std::int64_t>(tx.exec(count_waiting_invitations, host_id)[0], "n") > max_queued_invitations)
         throw site::limit_reached("emails",
             {std::string(
-                 texts::say("Up to {max} invitations can be queued. Please send the message yourself.")),
+                 texts::msg("Up to {max} invitations can be queued. Please send the message yourself.")),
                 {{"max", std::to_string(max_queued_invitations)}}});
 }
 
@@ -92,8 +92,8 @@ std::int64_t request_guest_invitation_email(
     if (!course_id || !site::rights_of(host).can_view(*course_id))
         throw site::not_found("Guest not found.", "id");
     site::require_can_edit(host, *course_id);
-    const std::vector<base::uuid> one{guest_id};
-    tx.exec(insert_invitation_emails, one, host.user_id, std::optional<base::uuid>(), course_id);
+    const std::vector<base::uuid> guest_ids{guest_id};
+    tx.exec(insert_invitation_emails, guest_ids, host.user_id, std::optional<base::uuid>(), course_id);
     require_queue_capacity(tx, host.user_id);
     return *course_id;
 }

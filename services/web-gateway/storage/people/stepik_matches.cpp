@@ -54,8 +54,8 @@ std::string apply_stepik_match(db::transaction& tx, const events::stepik_account
     const auto outcome = match_outcome(accounts[0]);
     if (outcome == "linked") {
         actor by;
-        by.who = "stepik-sync";
-        by.why = "matched by email among the students of course " + std::to_string(found.course_id);
+        by.principal = "stepik-sync";
+        by.reason = "matched by email among the students of course " + std::to_string(found.course_id);
         user_changes link;
         link.stepik_user_id = found.stepik_user_id;
         apply_user_changes(tx, by, found.user_id, link);

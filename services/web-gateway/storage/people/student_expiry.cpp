@@ -58,16 +58,16 @@ void validate_student_expiry(base::time_point until)
     using namespace std::chrono;
     if (until < sys_days(2000y / January / 1) || until >= sys_days(2100y / January / 1))
         throw invalid("access_until",
-            input::error_message{std::string(texts::say("Check the year in the end date.")), {}});
+            input::error_message{std::string(texts::msg("Check the year in the end date.")), {}});
 }
 
 } // namespace
 
 courses::student_course require_student_course(
-    db::transaction& tx, const staff_member& who, const base::uuid& user_id, std::int64_t course_id)
+    db::transaction& tx, const staff_member& staff, const base::uuid& user_id, std::int64_t course_id)
 {
-    site::require_can_view(who.rights, course_id, "course_id");
-    require_student(tx, scope_of(who), user_id);
+    site::require_can_view(staff.rights, course_id, "course_id");
+    require_student(tx, scope_of(staff), user_id);
     auto facts = courses::load_student_facts(tx, user_id, false);
     for (auto& c : facts->courses)
         if (c.course.id == course_id)
@@ -75,12 +75,12 @@ courses::student_course require_student_course(
     throw site::not_found("The student is not enrolled in this course.", "course_id");
 }
 
-courses::student_course set_student_expiry(db::transaction& tx, const staff_member& who, const actor& by,
+courses::student_course set_student_expiry(db::transaction& tx, const staff_member& staff, const actor& by,
     const base::uuid& user_id, std::int64_t course_id, const std::optional<base::time_point>& until)
 {
-    site::require_can_edit(who.rights, course_id, "course_id");
+    site::require_can_edit(staff.rights, course_id, "course_id");
     lock_user_row(tx, user_id); // against a second change, a merge and the account's deletion
-    auto out = require_student_course(tx, who, user_id, course_id);
+    auto out = require_student_course(tx, staff, user_id, course_id);
     if (out.own_end == until)
         return out;
     if (until)

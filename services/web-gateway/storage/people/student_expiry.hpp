@@ -21,13 +21,13 @@ namespace coursegate::web_gateway {
 // The student's facts in a course that the staff member sees. Throws `request_error` (not_found) for a student out of
 // scope, and for a course that is not the student's.
 courses::student_course require_student_course(
-    db::transaction& tx, const staff_member& who, const base::uuid& user_id, std::int64_t course_id);
+    db::transaction& tx, const staff_member& staff, const base::uuid& user_id, std::int64_t course_id);
 
 // Sets the end, or removes it if `until` is empty, with its audit row and entitlement_changed. A crash before COMMIT
 // changes nothing; after it, the outbox has the event. The same end again changes nothing. Returns the facts after the
 // change. Throws `request_error`: as require_student_course(); forbidden; invalid (naming "access_until") for an end
 // outside the years 2000 to 2099.
-courses::student_course set_student_expiry(db::transaction& tx, const staff_member& who, const actor& by,
+courses::student_course set_student_expiry(db::transaction& tx, const staff_member& staff, const actor& by,
     const base::uuid& user_id, std::int64_t course_id, const std::optional<base::time_point>& until);
 
 // Has an entry for each of `users`.

@@ -46,7 +46,7 @@ constexpr db::statement select_listed_emails{"accounts.select_listed_emails",
 constexpr db::statement select_test_accounts{
     "accounts.select_test_accounts", "select user_id from accounts.v_test_accounts"};
 
-constexpr db::statement count_stopped_strangers{"accounts.count_stopped_strangers", R"(
+constexpr db::statement count_stopped_unregistered{"accounts.count_stopped_unregistered", R"(
     select count(*)::int as n from accounts.stopped_students($1) s where s.lesson_id = $2 and not exists (
       select from accounts.v_user_enrollments e where e.course_id = $1 and e.stepik_user_id = s.stepik_user_id))",
     db::keep_plan({1})};
@@ -217,7 +217,7 @@ int count_stopped_without_account(
 {
     int out = 0;
     for (const auto course_id : courses)
-        out += db::get<int>(tx.exec(count_stopped_strangers, course_id, lesson_id)[0], "n");
+        out += db::get<int>(tx.exec(count_stopped_unregistered, course_id, lesson_id)[0], "n");
     return out;
 }
 

@@ -58,7 +58,7 @@ std::vector<student_list_item> list_sorted_students(db::transaction& tx, const s
         "id");
     auto out = list_students(tx, scope, courses, {.among = page, .limit = filter.limit});
     std::ranges::sort(
-        out, {}, [&](const student_list_item& one) { return std::ranges::find(page, *one.user_id); });
+        out, {}, [&](const student_list_item& student) { return std::ranges::find(page, *student.user_id); });
     return out;
 }
 

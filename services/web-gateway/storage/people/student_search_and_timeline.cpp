@@ -12,7 +12,7 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(timeline_item, (),
-    (at, by_somebody, id, action, actor, reason, course_id, lesson_id, lesson_title, lessons, access_until))
+    (at, is_audit_row, id, action, actor, reason, course_id, lesson_id, lesson_title, lessons, access_until))
 
 namespace {
 
@@ -49,7 +49,7 @@ constexpr db::statement select_shared{"accounts.select_shared", R"(
 // '0' is the character after '/'. The audit rows of sessions count as the person's own. For many lessons that were
 // unlocked or locked in one action the audit log has one row, and the events of the single lessons are left out.
 constexpr db::statement select_timeline{"accounts.select_timeline", R"(
-    (select recorded_at as at, false as by_somebody, f.seq as id, type as action, '' as actor,
+    (select recorded_at as at, false as is_audit_row, f.seq as id, type as action, '' as actor,
         coalesce(event->'data'->>'reason', '') as reason, f.course_id, f.lesson_id,
         coalesce(s.lesson_title, '') as lesson_title, 1 as lessons, null::timestamptz as access_until
       from accounts.event_log f left join learning.v_structure s on s.course_id = f.course_id
@@ -86,7 +86,7 @@ constexpr db::statement select_timeline{"accounts.select_timeline", R"(
       from telegram.v_broadcast_recipients where $11::boolean and user_id = $3 and ($1::boolean or course_id = any ($2::bigint[]))
         and ($6::timestamptz is null or (started_at, true, -ordinal) < ($6, $7::boolean, $8::bigint))
       order by started_at desc limit $5)
-    order by at desc, by_somebody desc, id desc limit $5)"};
+    order by at desc, is_audit_row desc, id desc limit $5)"};
 
 student_record read_student(const pqxx::row& row)
 {
@@ -122,12 +122,12 @@ student_record read_student(const pqxx::row& row)
 
 } // namespace
 
-student_scope scope_of(const staff_member& who)
+student_scope scope_of(const staff_member& staff)
 {
     student_scope out;
-    out.everybody = who.rights.sees_all;
-    out.courses = {who.rights.own.begin(), who.rights.own.end()};
-    out.creator = who.name;
+    out.everybody = staff.rights.sees_all;
+    out.courses = {staff.rights.own_courses.begin(), staff.rights.own_courses.end()};
+    out.creator = staff.name;
     return out;
 }
 
@@ -172,16 +172,17 @@ bool has_multiple_authors(db::transaction& tx, const student_scope& scope, const
 }
 
 user require_student(
-    db::transaction& tx, const student_scope& scope, const std::string& who, const std::string& field)
+    db::transaction& tx, const student_scope& scope, const std::string& id_or_email, const std::string& field)
 {
-    auto found = require_user_by_id_or_email(tx, who, field, scope);
+    auto found = require_user_by_id_or_email(tx, id_or_email, field, scope);
     if (!scope.everybody && !find_student_in_scope(tx, scope, found.id))
         throw request_error(error_kind::not_found, slug::user_not_found, "User not found.", field);
     return found;
 }
 
 std::vector<timeline_item> load_student_timeline(db::transaction& tx, const student_scope& scope,
-    const student_record& who, const std::optional<timeline_cursor>& before, int limit, bool with_messages)
+    const student_record& student, const std::optional<timeline_cursor>& before, int limit,
+    bool with_messages)
 {
     std::optional<base::time_point> at;
     const auto cursor = before.value_or(timeline_cursor());
@@ -189,8 +190,8 @@ std::vector<timeline_item> load_student_timeline(db::transaction& tx, const stud
         at = cursor.at;
     std::vector<timeline_item> out;
     for (const auto& row :
-        tx.exec(select_timeline, scope.everybody, scope.courses, who.user.id, who.user.stepik_user_id, limit,
-            at, cursor.by_somebody, cursor.id, scope.creator, who.is_own, with_messages))
+        tx.exec(select_timeline, scope.everybody, scope.courses, student.user.id, student.user.stepik_user_id,
+            limit, at, cursor.is_audit_row, cursor.id, scope.creator, student.is_own, with_messages))
     {
         auto i = db::read<timeline_item>(row);
         if (i.lessons != 1)

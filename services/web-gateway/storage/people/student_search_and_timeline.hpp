@@ -51,17 +51,17 @@ student_record require_student(db::transaction& tx, const student_scope& scope, 
 // of another author.
 bool has_multiple_authors(db::transaction& tx, const student_scope& scope, const base::uuid& id);
 
-// `who` is a user's ID or email. Throws `request_error`: invalid_value, user_not_found (also for somebody out of
+// `id_or_email` is a user's ID or email. Throws `request_error`: invalid_value, user_not_found (also for somebody out of
 // scope) naming `field`.
-user require_student(
-    db::transaction& tx, const student_scope& scope, const std::string& who, const std::string& field);
+user require_student(db::transaction& tx, const student_scope& scope, const std::string& id_or_email,
+    const std::string& field);
 
 // A position in a timeline. The time alone is not enough, because many things happen at the same moment.
 struct timeline_cursor
 {
     base::time_point at{};
-    bool by_somebody = false; // a row of the audit log; else an event
-    std::int64_t id = 0;      // of the row
+    bool is_audit_row = false; // a row of the audit log; else an event
+    std::int64_t id = 0;       // of the row
 };
 
 struct timeline_item : timeline_cursor
@@ -79,7 +79,7 @@ struct timeline_item : timeline_cursor
 // Newest first: events of the courses in scope, and what people did to or about this student. Returns up to
 // `limit` items after the cursor `before`. The contact's page lists messages in a section of their own.
 std::vector<timeline_item> load_student_timeline(db::transaction& tx, const student_scope& scope,
-    const student_record& who, const std::optional<timeline_cursor>& before, int limit,
+    const student_record& student, const std::optional<timeline_cursor>& before, int limit,
     bool with_messages = true);
 
 } // namespace coursegate::web_gateway

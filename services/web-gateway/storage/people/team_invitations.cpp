@@ -54,14 +54,15 @@ std::vector<team_invitation> read_team_invitations(
 {
     std::vector<team_invitation> out;
     for (const auto& row : tx.exec(select_team_invitations, db::bytea_param(token_hash), course_id)) {
-        auto& one = out.emplace_back();
-        one.id = db::get<base::uuid>(row, "invitation_id");
-        one.course_id = db::get<std::int64_t>(row, "course_id");
-        one.permissions = permissions_from_names(db::get<std::vector<std::string>>(row, "permissions"));
-        one.expires_at = db::get<base::time_point>(row, "expires_at");
-        one.is_approved_by_owner = db::get<bool>(row, "is_approved_by_owner");
+        auto& invitation = out.emplace_back();
+        invitation.id = db::get<base::uuid>(row, "invitation_id");
+        invitation.course_id = db::get<std::int64_t>(row, "course_id");
+        invitation.permissions =
+            permissions_from_names(db::get<std::vector<std::string>>(row, "permissions"));
+        invitation.expires_at = db::get<base::time_point>(row, "expires_at");
+        invitation.is_approved_by_owner = db::get<bool>(row, "is_approved_by_owner");
         if (const auto user_id = db::get_optional<base::uuid>(row, "accepted_by"))
-            one.accepted_by = team_applicant{*user_id,
+            invitation.accepted_by = team_applicant{*user_id,
                 name_or_email(db::get<std::string>(row, "name"), db::get<std::string>(row, "email")),
                 db::get<std::string>(row, "verified_email"), db::get<std::string>(row, "telegram_username"),
                 db::get_optional<std::int64_t>(row, "stepik_user_id")};
@@ -69,11 +70,11 @@ std::vector<team_invitation> read_team_invitations(
     return out;
 }
 
-void audit_team_invitation(db::transaction& tx, const actor& by, std::string_view what,
+void audit_team_invitation(db::transaction& tx, const actor& by, std::string_view action,
     std::int64_t course_id, const base::uuid& id, nlohmann::json after = {})
 {
     after["invitation_id"] = base::to_string(id);
-    write_audit(tx, by, what, "course/" + std::to_string(course_id), nullptr, after);
+    write_audit(tx, by, action, "course/" + std::to_string(course_id), nullptr, after);
 }
 
 } // namespace
@@ -84,7 +85,7 @@ team_invitation invite_to_team(db::transaction& tx, const actor& by, const std::
     lock_team(tx, course_id);
     if (std::ssize(list_pending_team_invitations(tx, course_id)) >= max_team_invitations)
         throw limit_reached("permissions",
-            {std::string(texts::say("A team can have up to {max} pending invitations. Revoke one first.")),
+            {std::string(texts::msg("A team can have up to {max} pending invitations. Revoke one first.")),
                 {{"max", std::to_string(max_team_invitations)}}});
     const auto id = base::new_uuid();
     tx.exec(insert_team_invitation, id, course_id, db::bytea_param(token_hash), permission_names(rights),
@@ -107,22 +108,22 @@ std::vector<team_invitation> list_pending_team_invitations(db::transaction& tx, 
 void accept_team_invitation(
     db::transaction& tx, const actor& by, const std::string& token_hash, const base::uuid& user_id)
 {
-    using texts::say;
+    using texts::msg;
     const auto taken = tx.exec(update_team_accepted, db::bytea_param(token_hash), user_id);
     if (taken.empty())
         return;
     const auto invitation = find_team_invitation(tx, token_hash).value();
     audit_team_invitation(tx, by, "team.accept", invitation.course_id, invitation.id);
-    const auto reader = db::get_optional<base::uuid>(taken[0], "reader");
-    if (!reader)
+    const auto recipient_id = db::get_optional<base::uuid>(taken[0], "reader");
+    if (!recipient_id)
         return;
-    events::notification_requested notification(events::sender::school(), *reader,
-        "team_accepted/" + base::to_string(invitation.id), say("Your team invitation was accepted"),
-        say("{name} wants to join the “{course}” team. Check their identity and confirm."),
+    events::notification_requested notification(events::sender::school(), *recipient_id,
+        "team_accepted/" + base::to_string(invitation.id), msg("Your team invitation was accepted"),
+        msg("{name} wants to join the “{course}” team. Check their identity and confirm."),
         {{"name", invitation.accepted_by->name},
             {"course", require_course(tx, invitation.course_id, "course").name()}});
     notification.set_link(
-        "/admin/courses/" + std::to_string(invitation.course_id) + "/team", say("View team"));
+        "/admin/courses/" + std::to_string(invitation.course_id) + "/team", msg("View team"));
     notification.course_id = invitation.course_id;
     notification.about_user_id = invitation.accepted_by->user_id;
     notification.until = invitation.expires_at;
@@ -132,7 +133,7 @@ void accept_team_invitation(
 bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::uuid& manager,
     std::int64_t course_id, const base::uuid& id)
 {
-    using texts::say;
+    using texts::msg;
     const auto rows = tx.exec(update_team_confirmed, course_id, id);
     if (rows.empty())
         return false;
@@ -141,10 +142,10 @@ bool confirm_team_invitation(db::transaction& tx, const actor& by, const base::u
         permissions_from_names(db::get<std::vector<std::string>>(rows[0], "permissions")),
         non_member_policy::add);
     events::notification_requested notification(events::sender::school(), user_id,
-        "team_joined/" + base::to_string(id), say("You have joined the team"),
-        say("The author of “{course}” added you to the team."),
+        "team_joined/" + base::to_string(id), msg("You have joined the team"),
+        msg("The author of “{course}” added you to the team."),
         {{"course", require_course(tx, course_id, "course").name()}});
-    notification.set_link("/admin", say("Manage"));
+    notification.set_link("/admin", msg("Manage"));
     notification.course_id = course_id;
     outbox::add(tx, service_name, notification);
     return true;

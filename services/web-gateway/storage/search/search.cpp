@@ -114,14 +114,14 @@ std::vector<found_row> search_rows(db::transaction& tx,
 {
     if (kinds.empty())
         return {};
-    auto wanted = nlohmann::json::array();
+    auto kinds_json = nlohmann::json::array();
     for (const auto& [kind, may] : kinds) {
-        nlohmann::json one{{"kind", kind}};
+        nlohmann::json item{{"kind", kind}};
         if (const auto courses = may.viewable_courses())
-            one["viewable"] = *courses;
+            item["viewable"] = *courses;
         if (const auto courses = may.editable_courses())
-            one["editable"] = *courses;
-        wanted.push_back(std::move(one));
+            item["editable"] = *courses;
+        kinds_json.push_back(std::move(item));
     }
     std::vector<base::uuid> ids;
     std::vector<std::int64_t> ranks;
@@ -129,8 +129,8 @@ std::vector<found_row> search_rows(db::transaction& tx,
         ids.push_back(person.user_id);
         ranks.push_back(person.rank);
     }
-    return db::read_all<found_row>(exec_search(tx, select_rows, request, wanted.dump(), request.query.codes,
-        request.query.ids, ids, ranks, max_search_results + 1));
+    return db::read_all<found_row>(exec_search(tx, select_rows, request, kinds_json.dump(),
+        request.query.codes, request.query.ids, ids, ranks, max_search_results + 1));
 }
 
 std::vector<staff_subpage> list_staff_subpages(db::transaction& tx)

@@ -81,13 +81,13 @@ std::optional<sign_in_attempt> consume_sign_in_attempt(
 std::optional<base::time_point> save_sign_in_link(
     db::transaction& tx, const actor& by, const sign_in_link& link)
 {
-    const auto made = tx.exec(insert_sign_in_link, db::bytea_param(link.token_hash), link.user_id,
-        link.signed_in_by, static_cast<int>(link.ttl.count()), by.who);
-    if (made.empty())
+    const auto inserted = tx.exec(insert_sign_in_link, db::bytea_param(link.token_hash), link.user_id,
+        link.signed_in_by, static_cast<int>(link.ttl.count()), by.principal);
+    if (inserted.empty())
         return std::nullopt;
     write_audit(tx, by, "sign_in_link.create", audit_user_name(link.user_id), nullptr,
         {{"signs_in_by", link.signed_in_by}});
-    return db::get<base::time_point>(made[0], "expires_at");
+    return db::get<base::time_point>(inserted[0], "expires_at");
 }
 
 void publish_sign_in_link_issued(db::transaction& tx, const actor& by, const base::uuid& user_id)

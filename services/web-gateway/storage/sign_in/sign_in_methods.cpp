@@ -48,11 +48,11 @@ std::vector<sign_in_method> list_sign_in_methods(db::transaction& tx, const base
         method.name = db::get<std::string>(row, "method");
         now = db::get<base::time_point>(row, "now");
         if (const auto provider = parse_provider(method.name)) {
-            const auto at = linked.find(*provider);
-            if (at == linked.end())
+            const auto it = linked.find(*provider);
+            if (it == linked.end())
                 continue;
             method.title = title_of(*provider);
-            method.display_name = at->second;
+            method.display_name = it->second;
         }
         else if (!has_password)
             continue;
@@ -67,16 +67,16 @@ std::vector<sign_in_method> list_sign_in_methods(db::transaction& tx, const base
     return out;
 }
 
-void remove_methods_except(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::set<std::string>& kept)
+void remove_methods_except(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    const std::set<std::string>& kept_methods)
 {
     for (const auto& [provider, shown] : list_verified_identities(tx, user_id))
-        if (!kept.contains(std::string(name_of(provider))))
+        if (!kept_methods.contains(std::string(name_of(provider))))
             force_unlink_identity(tx, by, user_id, provider);
     for (const auto& k : list_api_keys(tx, user_id))
-        if (!kept.contains("key-" + base::to_string(k.key_id)))
+        if (!kept_methods.contains("key-" + base::to_string(k.key_id)))
             revoke_api_key(tx, by, user_id, k.key_id);
-    if (!kept.contains("password"))
+    if (!kept_methods.contains("password"))
         remove_password(tx, by, user_id, [] { return true; });
 }
 

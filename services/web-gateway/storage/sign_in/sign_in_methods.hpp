@@ -30,9 +30,9 @@ struct sign_in_method
 };
 std::vector<sign_in_method> list_sign_in_methods(db::transaction& tx, const base::uuid& user_id);
 
-// Removes all methods except `kept`, each with its audit row and the usual notification. Results of a Stepik ID still
+// Removes all methods except `kept_methods`, each with its audit row and the usual notification. Results of a Stepik ID still
 // count: only signing in with that ID ends.
-void remove_methods_except(
-    db::transaction& tx, const actor& by, const base::uuid& user_id, const std::set<std::string>& kept);
+void remove_methods_except(db::transaction& tx, const actor& by, const base::uuid& user_id,
+    const std::set<std::string>& kept_methods);
 
 } // namespace coursegate::web_gateway

@@ -29,9 +29,9 @@ std::vector<public_course> list_public_courses(db::transaction& tx)
 {
     std::vector<public_course> out;
     for (const auto& row : tx.exec(select_public_courses)) {
-        auto& one = out.emplace_back(db::read<public_course>(row));
-        one.syllabus =
-            courses::load_syllabus(tx, one.course_id, db::get<std::string>(row, "syllabus_version"));
+        auto& course = out.emplace_back(db::read<public_course>(row));
+        course.syllabus =
+            courses::load_syllabus(tx, course.course_id, db::get<std::string>(row, "syllabus_version"));
     }
     return out;
 }

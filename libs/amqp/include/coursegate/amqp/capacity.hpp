@@ -8,15 +8,15 @@
 namespace coursegate::amqp {
 
 // All queues of a topology as the broker counts them, with retry and dead queues.
-int queue_count(const topology& wanted);
+int queue_count(const topology& topology);
 
 // How many of them exist or can be declared. It tries with empty stand-ins, which expire after a crash.
-int available_queues(const settings& options, const topology& wanted);
+int available_queues(const settings& options, const topology& topology);
 
 // How many more connections the broker accepts now, up to `pending`.
-int available_connections(const settings& options, int wanted);
+int available_connections(const settings& options, int limit);
 
 // The number of consumers of these queues.
-int consumer_count(const settings& options, const topology& wanted);
+int consumer_count(const settings& options, const topology& topology);
 
 } // namespace coursegate::amqp

@@ -35,7 +35,7 @@ class consumer final : public async::component
 public:
     // `copies` carries retries, dead letters and probes; it must outlive the consumer. Throws
     // std::logic_error when a subscribed queue is not in the topology or has no dead-letter route.
-    consumer(async::executor ex, settings options, topology wanted, const events::subscriptions& subs,
+    consumer(async::executor ex, settings options, topology topology, const events::subscriptions& subs,
         publisher& copies, handled_callback note = {}, sender_check check_sender = {});
     ~consumer() override;
 

@@ -21,9 +21,9 @@ class dead_letters
 public:
     explicit dead_letters(const settings& options);
 
-    // The queues of `wanted` that have dead letters, each with their count. A queue looks empty during a scan, so
+    // The queues of `topology` that have dead letters, each with their count. A queue looks empty during a scan, so
     // this method waits up to a second for the scan to end.
-    std::vector<std::pair<std::string, std::size_t>> count_by_queue(const topology& wanted);
+    std::vector<std::pair<std::string, std::size_t>> count_by_queue(const topology& topology);
 
     // Calls `visit` for the first `limit` dead letters, in order. The messages stay in the queue even if the
     // caller throws or crashes.

@@ -27,8 +27,8 @@ struct copy
 class publisher final : public events::publisher, public async::component
 {
 public:
-    // `wanted`: the queues that copies go to.
-    publisher(async::executor ex, settings options, topology wanted);
+    // `topology`: the queues that copies go to.
+    publisher(async::executor ex, settings options, topology topology);
     ~publisher() override;
 
     std::string_view name() const override { return "rabbitmq-publisher"; }

@@ -38,9 +38,9 @@ std::vector<std::string> retry_queues(const std::string& full_queue);
 // Declares everything on a connection of its own and returns. Throws base::dependency_down when no broker can
 // be reached, std::runtime_error when the broker refuses (a queue that exists with other arguments, no
 // permission) or a queue has no dead-letter route.
-void declare_topology(const settings& options, const topology& wanted);
+void declare_topology(const settings& options, const topology& topology);
 
 // Deletes every queue and exchange of this topology (tests, and `coursegate-ctl` on request).
-void delete_topology(const settings& options, const topology& wanted);
+void delete_topology(const settings& options, const topology& topology);
 
 } // namespace coursegate::amqp

@@ -24,7 +24,7 @@ public:
     // How often to call find_missing() and find_unbound(). Publishers keep sent events for longer than this interval.
     static constexpr std::chrono::seconds check_interval{15};
 
-    topology_guard(settings options, topology wanted);
+    topology_guard(settings options, topology topology);
     ~topology_guard();
 
     enum class scope
@@ -33,7 +33,7 @@ public:
         event_path, // skips retry and dead queues (six in seven): copies for them wait and are resent
     };
     // The full names of the exchanges and queues that do not exist.
-    std::vector<std::string> find_missing(scope of = scope::everything);
+    std::vector<std::string> find_missing(scope checked_scope = scope::everything);
 
     // The full names of the queues that have lost a binding. A queue that has lost both bindings would miss events
     // permanently, so this function then holds events back. AMQP can't list bindings, so a probe is sent through each

@@ -46,27 +46,27 @@ public:
     // Returns when `item` is done; throws what `work` threw.
     task<void> add(Item item)
     {
-        const auto mine = std::make_shared<pending_item>(executor_, std::move(item));
-        waiting_.push_back(mine);
-        const exit_guard leaving{*this, mine};
+        const auto own_item = std::make_shared<pending_item>(executor_, std::move(item));
+        waiting_.push_back(own_item);
+        const exit_guard leaving{*this, own_item};
         if (free_ > 0) {
             --free_;
-            mine->leads = true;
+            own_item->leads = true;
         }
-        while (!mine->leads && !mine->finished)
-            co_await mine->called.wait_for(std::chrono::hours(1));
-        if (mine->leads)
-            co_await run_batch(mine);
-        if (mine->error)
-            std::rethrow_exception(mine->error);
+        while (!own_item->leads && !own_item->finished)
+            co_await own_item->wake_up.wait_for(std::chrono::hours(1));
+        if (own_item->leads)
+            co_await run_batch(own_item);
+        if (own_item->error)
+            std::rethrow_exception(own_item->error);
     }
 
 private:
     struct pending_item
     {
-        pending_item(const executor& ex, Item submitted) : item(std::move(submitted)), called(ex) {}
+        pending_item(const executor& ex, Item submitted) : item(std::move(submitted)), wake_up(ex) {}
         Item item;
-        signal called;
+        signal wake_up;
         bool leads = false; // this caller starts a batch, and its item is in that batch only
         bool finished = false;
         std::exception_ptr error;
@@ -77,19 +77,19 @@ private:
     struct exit_guard
     {
         batcher& owner;
-        const std::shared_ptr<pending_item>& mine;
+        const std::shared_ptr<pending_item>& own_item;
         ~exit_guard()
         {
-            if (!mine->finished)
-                std::erase(owner.waiting_, mine);
-            if (!mine->leads)
+            if (!own_item->finished)
+                std::erase(owner.waiting_, own_item);
+            if (!own_item->leads)
                 return;
             const auto next = owner.next_follower(owner.waiting_.begin());
             if (next == owner.waiting_.end())
                 ++owner.free_;
             else {
                 (*next)->leads = true;
-                (*next)->called.set();
+                (*next)->wake_up.set();
             }
         }
     };
@@ -139,7 +139,7 @@ private:
                 pending->error = std::current_exception();
             }
             pending->finished = true;
-            pending->called.set();
+            pending->wake_up.set();
         }
     }
 

@@ -21,8 +21,8 @@ public:
     // Throws operation_aborted when the caller is cancelled.
     task<grant> wait(executor ex, std::chrono::steady_clock::time_point deadline, bool is_urgent = false);
 
-    // The queue must not be empty, and `what` must not be null.
-    void wake_first(grant what);
+    // The queue must not be empty, and `granted` must not be null.
+    void wake_first(grant granted);
 
     bool empty() const { return waiters_.empty(); }
     std::size_t size() const { return waiters_.size(); }

@@ -8,11 +8,11 @@
 
 namespace coursegate::base {
 
-// The length in bytes of the direction mark at `at`; 0 if no mark begins there. U+061C, U+200E and F, U+202A
+// The length in bytes of the direction mark at `offset`; 0 if no mark begins there. U+061C, U+200E and F, U+202A
 // to E, U+2066 to 9.
-constexpr std::size_t bidi_control_length(std::string_view text, std::size_t at)
+constexpr std::size_t bidi_control_length(std::string_view text, std::size_t offset)
 {
-    const auto rest = text.substr(at, 3);
+    const auto rest = text.substr(offset, 3);
     if (rest.starts_with("\xD8\x9C"))
         return 2;
     if (rest.size() < 3 || rest[0] != '\xE2')

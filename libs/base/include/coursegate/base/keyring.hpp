@@ -37,7 +37,7 @@ public:
     std::string encrypt(const encryption_context& owner, const secret& plain) const;
 
     // errc::malformed (not a ciphertext), errc::unknown_key, errc::not_authentic.
-    result<secret> decrypt(const encryption_context& owner, std::string_view box) const;
+    result<secret> decrypt(const encryption_context& owner, std::string_view ciphertext) const;
 
     // HMAC-SHA256 (32 raw bytes) under the lookup key, for values that are stored encrypted or only as this HMAC.
     // `purpose` separates uses ("boom_code").

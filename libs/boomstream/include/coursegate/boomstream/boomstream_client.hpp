@@ -41,8 +41,8 @@ class boomstream_client final : public video_provider
 public:
     boomstream_client(http::client& web, boomstream_settings options);
 
-    async::task<call_result<granted>> grant(access wanted) override;
-    async::task<call_result<granted>> extend(access wanted) override;
+    async::task<call_result<granted>> grant(access request) override;
+    async::task<call_result<granted>> extend(access request) override;
     async::task<call_result<void>> revoke(
         base::secret api_key, std::string subscription, base::secret hash) override;
     async::task<call_result<std::vector<listed_buyer>>> list_buyers(
@@ -90,7 +90,7 @@ private:
     template <class T>
     async::task<call_result<T>> call_api(endpoint target, const nlohmann::json& body,
         const base::secret& api_key, const base::secret& hash, reader<T> read);
-    async::task<call_result<granted>> put_buyer(std::string method, access wanted);
+    async::task<call_result<granted>> put_buyer(std::string method, access request);
 
     http::client& web_;
     boomstream_settings settings_;

@@ -94,11 +94,11 @@ public:
 
     // Makes the student a buyer. Idempotent for the same hash. If we crash between sending the request and reading the
     // response, the buyer stays `requested`; after request_deadline, the call is repeated.
-    virtual async::task<call_result<granted>> grant(access wanted) = 0;
+    virtual async::task<call_result<granted>> grant(access request) = 0;
 
     // Moves the end of an existing buyer's access, and allows new devices if `activations` is set.
     // Idempotent.
-    virtual async::task<call_result<granted>> extend(access wanted) = 0;
+    virtual async::task<call_result<granted>> extend(access request) = 0;
 
     // Deletes the buyer; succeeds if the buyer does not exist. Crash behaviour as in grant().
     virtual async::task<call_result<void>> revoke(

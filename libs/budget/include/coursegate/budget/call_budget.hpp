@@ -115,7 +115,7 @@ struct permits
     // With 0 calls: how long to wait before asking again. Zero: ask as soon as on_capacity_free is called.
     std::chrono::microseconds retry_in{};
     std::error_code
-        why{}; // with 0 calls: errc::backoff, errc::circuit_open, or empty if others use up the budget
+        reason{}; // with 0 calls: errc::backoff, errc::circuit_open, or empty if others use up the budget
 };
 
 // Lives on one executor. As a component it starts before its callers, and therefore stops after them.
@@ -138,7 +138,7 @@ public:
     void on_capacity_free(std::function<void()> call);
     // Tells the budget that urgent calls are waiting for a caller of try_acquire(). Meanwhile other priority classes
     // get nothing.
-    void set_urgent_waiting(bool yes);
+    void set_urgent_waiting(bool is_waiting);
 
     // Once `grace` is over, acquire() throws base::dependency_down, also for callers that already wait: their
     // messages go back to the queue.

@@ -153,7 +153,7 @@ struct access_trail
     std::optional<courses::lesson> previous{}; // the lesson before it in the course
     bool is_previous_blocked = false;          // the student can do nothing now to unlock `previous`
     governing_rule rule;
-    verdict current_verdict;                           // the verdict from the current facts
+    courses::verdict verdict;                          // the verdict from the current facts
     std::optional<courses::entitlement> entitlement{}; // unlocks the lesson; access ends with it
     std::vector<media_part> media;                     // of this lesson, by part
     std::optional<trail_enrollment> enrollment{};
@@ -169,7 +169,7 @@ struct access_trail
     std::optional<expired_access> expired{}; // of the course; see find_expired_access()
 
     // Unlocked by an entitlement alone: the student has done nothing for it.
-    bool is_entitlement_only() const { return entitlement && current_verdict.basis == reason::entitled; }
+    bool is_entitlement_only() const { return entitlement && verdict.basis == reason::entitled; }
 };
 
 // The stage of one student's access to one lesson.

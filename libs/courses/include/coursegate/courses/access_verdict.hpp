@@ -92,8 +92,9 @@ struct unlock_conditions
     bool is_removed = false; // not part of the course (any more)
     bool has_tasks = false;  // a lesson without tasks can't be passed
     rule_kind rule = rule_kind::on_pass;
-    int days = 0;            // for after_days
-    bool passes_too = false; // the rule is the default: a pass on Stepik counts even under with_previous
+    int days = 0; // for after_days
+    bool pass_also_unlocks =
+        false; // the rule is the default: a pass on Stepik counts even under with_previous
     bool has_video = false;
     bool names_subscription = false; // some video names a subscription; else the course's default is needed
     // A lesson without tasks does not follow its predecessor before it begins on Stepik. Empty for other lessons.

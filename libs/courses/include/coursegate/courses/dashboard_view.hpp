@@ -32,7 +32,7 @@ struct lesson_view
     bool to_author = false; // the action is to write to the author, and `link` leads there
     video_view video{};
     // Short forms of `sentence` and `action`, shown beside the lesson's name; empty: use the long forms.
-    std::string brief;
+    std::string short_sentence;
     std::string button;
     int solved = 0; // how many of `tasks` are solved
     int tasks = 0;

@@ -24,15 +24,15 @@ struct next_action
         resume,
     };
 
-    kind what = kind::none;
+    kind type = kind::none;
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
     std::optional<base::time_point> deadline{}; // the end of access, if it is near
     base::time_point active_at{};               // the student's last activity in the course
 
-    bool has_video() const { return what >= kind::catch_up; }
+    bool has_video() const { return type >= kind::catch_up; }
     // Buying and connecting must not displace what the student already has.
-    bool is_studying() const { return what >= kind::solve; }
+    bool is_studying() const { return type >= kind::solve; }
 };
 
 // The order of courses: those with something to study, then by deadline, then by the latest activity.
@@ -59,8 +59,8 @@ private:
     base::time_point scheduled_for_ = base::time_point::max(); // the date of `scheduled_`
     bool has_begun_tasks_ = false;                             // of `locked_`
     bool must_reconnect_ = false;
-    bool is_blocked_for_good_ = false; // of `blocked_`
-    std::int64_t blocked_work_id_ = 0; // a lesson before `locked_` whose tasks the student has sent in
+    bool is_blocked_permanently_ = false; // of `blocked_`
+    std::int64_t blocked_work_id_ = 0;    // a lesson before `locked_` whose tasks the student has sent in
     next_action begun_, new_video_, unwatched_, coming_, locked_, blocked_, for_sale_, scheduled_;
 };
 
@@ -76,7 +76,7 @@ next_action choose_next_action(const student_snapshot& view, const student_cours
 std::optional<expired_access> find_expired_access(const student_course& course, base::time_point now);
 
 // Whether the locked lesson asks for the renewal of `trail.expired`, because the student has no tasks that unlock it.
-bool needs_renewal(const access_trail& trail, stage at);
+bool needs_renewal(const access_trail& trail, stage current_stage);
 
 // When the last grant of the lesson was confirmed, if that was within a day.
 std::optional<base::time_point> recently_unlocked_at(const access_trail& trail);

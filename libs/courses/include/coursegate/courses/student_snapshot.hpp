@@ -62,9 +62,9 @@ std::string_view state_label_of(stage current_stage);
 struct visible_lesson
 {
     const access_trail& trail; // valid only during the callback
-    stage at;
-    display_state seen;
-    bool follows; // unlocks with the previous lesson, which is unlocked or unlocking
+    courses::stage stage;
+    display_state state;
+    bool unlocks_with_previous; // and the previous lesson is unlocked or unlocking
 };
 
 // The facts about the student that evaluate_access() needs.

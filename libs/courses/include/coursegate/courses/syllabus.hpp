@@ -57,7 +57,7 @@ private:
     struct cache_entry
     {
         std::string version;
-        std::shared_ptr<const syllabus> what;
+        std::shared_ptr<const syllabus> cached_syllabus;
     };
     mutable std::mutex mutex_;
     std::map<std::int64_t, cache_entry> all_;

@@ -22,15 +22,15 @@ namespace coursegate::db {
 
 using record = std::vector<std::pair<const char*, param>>; // columns with their values
 
-// The members that BOOST_DESCRIBE_STRUCT names, as in rows.hpp, after the columns in `more`.
+// The members that BOOST_DESCRIBE_STRUCT names, as in rows.hpp, after the columns in `extra_columns`.
 template <class T>
-record record_of(const T& row, record more = {})
+record record_of(const T& row, record extra_columns = {})
 {
     const auto add_members = [&]<template <class...> class List, class... Member>(List<Member...>) {
-        (more.emplace_back(Member::name, row.*Member::pointer), ...);
+        (extra_columns.emplace_back(Member::name, row.*Member::pointer), ...);
     };
     add_members(boost::describe::describe_members<T, boost::describe::mod_public>());
-    return more;
+    return extra_columns;
 }
 
 class bulk_write

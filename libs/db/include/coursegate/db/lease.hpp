@@ -26,11 +26,11 @@ struct lease
 std::optional<lease> acquire_lease(
     transaction& tx, const std::string& name, const std::string& holder, std::chrono::milliseconds ttl);
 
-// Fencing: true when `held` is still the current term. Locks the row until the transaction ends, so that a write
+// Fencing: true when `held_lease` is still the current term. Locks the row until the transaction ends, so that a write
 // in the same transaction can't be overtaken by a new leader.
-bool is_still_leader(transaction& tx, const lease& held);
+bool is_still_leader(transaction& tx, const lease& held_lease);
 
 // Releases the lease at once (clean stop).
-void release_lease(transaction& tx, const lease& held);
+void release_lease(transaction& tx, const lease& held_lease);
 
 } // namespace coursegate::db

@@ -55,8 +55,8 @@ public:
 class constraint_violation : public std::runtime_error
 {
 public:
-    constraint_violation(const std::string& what, std::string constraint_name)
-        : std::runtime_error(what), constraint(std::move(constraint_name))
+    constraint_violation(const std::string& message, std::string constraint_name)
+        : std::runtime_error(message), constraint(std::move(constraint_name))
     {}
     std::string constraint;
 };
@@ -147,11 +147,11 @@ public:
     // Checks one condition now, in one round trip. Throws like read_once().
     async::task<bool> is_due(due_condition condition);
 
-    // Makes `what` known to this pool's transactions as transaction::attached<T>(), as long as it lives.
+    // Makes `attachment` known to this pool's transactions as transaction::attached<T>(), as long as it lives.
     template <class T>
-    void attach(const std::shared_ptr<T>& what)
+    void attach(const std::shared_ptr<T>& attachment)
     {
-        attach(typeid(T), what);
+        attach(typeid(T), attachment);
     }
 
 private:
@@ -172,7 +172,7 @@ private:
         }
     }
     async::task<void> run(std::function<void(transaction&)> body, commit_mode mode);
-    void attach(std::type_index type, std::weak_ptr<void> what);
+    void attach(std::type_index type, std::weak_ptr<void> attachment);
 
     struct impl;
     std::shared_ptr<impl> impl_;

@@ -13,10 +13,10 @@ namespace coursegate::db {
 class attachments
 {
 public:
-    void put(std::type_index type, std::weak_ptr<void> what)
+    void put(std::type_index type, std::weak_ptr<void> attachment)
     {
         const std::lock_guard lock(mutex_);
-        all_[type] = std::move(what);
+        all_[type] = std::move(attachment);
     }
 
     std::shared_ptr<void> find(std::type_index type) const
@@ -30,10 +30,10 @@ public:
     T& shared_instance()
     {
         const std::lock_guard lock(mutex_);
-        auto& one = instances_[typeid(T)];
-        if (!one)
-            one = std::make_shared<T>();
-        return *static_cast<T*>(one.get());
+        auto& instance = instances_[typeid(T)];
+        if (!instance)
+            instance = std::make_shared<T>();
+        return *static_cast<T*>(instance.get());
     }
 
 private:

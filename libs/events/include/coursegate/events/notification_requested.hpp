@@ -3,9 +3,9 @@
 // reach people, and web-gateway's feed.
 //
 //   events::notification_requested notification(events::sender::reply(), user_id, "ticket/" + id,
-//       say("Your ticket is here"), say("It begins {when}."));
+//       msg("Your ticket is here"), msg("It begins {when}."));
 //   notification.times = {{"when", begins_at}};
-//   notification.set_link("/tickets/" + id, say("To the ticket"));
+//   notification.set_link("/tickets/" + id, msg("To the ticket"));
 //   outbox::add(tx, "ticket-office", notification);
 #pragma once
 

@@ -28,7 +28,8 @@ inline const readers everybody{true, true, std::nullopt};
 template <class Rights>
 readers readers_for_rights(const Rights& may)
 {
-    return may.repairs ? everybody : readers{false, may.sees_all, {{may.own.begin(), may.own.end()}}};
+    return may.repairs_all ? everybody
+                           : readers{false, may.sees_all, {{may.own_courses.begin(), may.own_courses.end()}}};
 }
 
 struct fault
@@ -38,9 +39,9 @@ struct fault
     std::string course_title;                 // empty without a course
     std::optional<base::uuid> user_id{};      // where one student is concerned
     std::optional<base::time_point> since{};
-    std::int64_t n = 0;      // videos, buyers or emails, as the kind's texts count them
-    std::int64_t people = 0; // 0: unknown
-    std::string detail;      // the provider's own message
+    std::int64_t item_count = 0; // videos, buyers or emails, as the kind's texts count them
+    std::int64_t people = 0;     // 0: unknown
+    std::string detail;          // the provider's own message
     std::vector<texts::phrase> reasons;
     std::int64_t rows = 1; // how many faults of load_faults() this one stands for
     // The same number in the faults about one key that several courses hold from one person.

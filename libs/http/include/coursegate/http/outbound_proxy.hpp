@@ -38,7 +38,7 @@ struct outbound_proxies
     std::vector<std::string> bypass{};
 
     // Returns null for a direct connection. `host_name` is in lower case.
-    const outbound_proxy* proxy_for(destination to, std::string_view host_name) const;
+    const outbound_proxy* proxy_for(destination destination_kind, std::string_view host_name) const;
 };
 
 // The proxies of every client that is created afterwards without client_settings::proxies. A program sets

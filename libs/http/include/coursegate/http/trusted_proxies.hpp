@@ -15,7 +15,7 @@ namespace coursegate::http {
 // Parses the address that a proxy recorded: 203.0.113.7, 203.0.113.7:51234, [2001:db8::1]:443, "[::1]".
 // Returns nullopt for text without an address ("unknown"). An IPv4 address is returned as IPv4, however it is
 // written.
-std::optional<std::string> parse_forwarded_address(std::string_view noted);
+std::optional<std::string> parse_forwarded_address(std::string_view forwarded);
 
 // Anonymizes an address for the log: 203.0.113.0/24 or 2001:db8:1::/48. Such a network shows where an attack
 // comes from without identifying a person. Returns "unknown" for text that is not an address.

@@ -38,26 +38,26 @@ std::string_view to_string(level severity);
 class value
 {
 public:
-    value(bool content) : v_(content) {}
+    value(bool content) : storage_(content) {}
     template <std::integral I>
         requires(!std::same_as<I, bool>)
-    value(I content) : v_(static_cast<std::int64_t>(content))
+    value(I content) : storage_(static_cast<std::int64_t>(content))
     {}
     template <std::floating_point F>
-    value(F content) : v_(static_cast<double>(content))
+    value(F content) : storage_(static_cast<double>(content))
     {}
-    value(std::string_view content) : v_(std::string(content)) {}
-    value(const char* content) : v_(std::string(content)) {}
-    value(std::string content) : v_(std::move(content)) {}
-    value(const base::uuid& content) : v_(base::to_string(content)) {}
-    value(base::time_point content) : v_(base::to_iso8601(content)) {}
+    value(std::string_view content) : storage_(std::string(content)) {}
+    value(const char* content) : storage_(std::string(content)) {}
+    value(std::string content) : storage_(std::move(content)) {}
+    value(const base::uuid& content) : storage_(base::to_string(content)) {}
+    value(base::time_point content) : storage_(base::to_iso8601(content)) {}
     value(const base::secret&) = delete;
 
     using storage = std::variant<bool, std::int64_t, double, std::string>;
-    const storage& get() const { return v_; }
+    const storage& get() const { return storage_; }
 
 private:
-    storage v_;
+    storage storage_;
 };
 
 struct field
@@ -88,23 +88,35 @@ class logger
 {
 public:
     logger() = default; // no fields of its own
-    logger with(fields more) const;
+    logger with(fields extra_fields) const;
 
-    void write(level severity, std::string_view message, fields more = {}) const;
-    void debug(std::string_view message, fields more = {}) const { write(level::debug, message, more); }
-    void info(std::string_view message, fields more = {}) const { write(level::info, message, more); }
-    void warning(std::string_view message, fields more = {}) const { write(level::warning, message, more); }
-    void error(std::string_view message, fields more = {}) const { write(level::error, message, more); }
+    void write(level severity, std::string_view message, fields extra_fields = {}) const;
+    void debug(std::string_view message, fields extra_fields = {}) const
+    {
+        write(level::debug, message, extra_fields);
+    }
+    void info(std::string_view message, fields extra_fields = {}) const
+    {
+        write(level::info, message, extra_fields);
+    }
+    void warning(std::string_view message, fields extra_fields = {}) const
+    {
+        write(level::warning, message, extra_fields);
+    }
+    void error(std::string_view message, fields extra_fields = {}) const
+    {
+        write(level::error, message, extra_fields);
+    }
 
 private:
     std::shared_ptr<const std::string> prefix_; // `,"request_id":"…"`, ready to print
 };
 
 // Without a context.
-void write(level severity, std::string_view message, fields more = {});
-void debug(std::string_view message, fields more = {});
-void info(std::string_view message, fields more = {});
-void warning(std::string_view message, fields more = {});
-void error(std::string_view message, fields more = {});
+void write(level severity, std::string_view message, fields extra_fields = {});
+void debug(std::string_view message, fields extra_fields = {});
+void info(std::string_view message, fields extra_fields = {});
+void warning(std::string_view message, fields extra_fields = {});
+void error(std::string_view message, fields extra_fields = {});
 
 } // namespace coursegate::log

@@ -34,7 +34,7 @@ public:
 
     // A summary line has the fields of the first suppressed line, and the count as `times`.
     void write(const std::string& kind, const logger& context, level severity, std::string_view message,
-        fields more);
+        fields extra_fields);
 
     // Writes the summaries of the minutes that have ended. Cheap; write() does it too.
     void write_summaries();

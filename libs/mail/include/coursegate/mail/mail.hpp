@@ -86,8 +86,8 @@ std::string_view to_string(failure_cause cause);
 struct result
 {
     mail::outcome outcome = mail::outcome::later;
-    int code = 0;    // the server's last reply code; 0 if there was no reply
-    std::string why; // a message for operators; never an address, a password or what was in the email
+    int code = 0;       // the server's last reply code; 0 if there was no reply
+    std::string reason; // a message for operators; never an address, a password or what was in the email
     failure_cause cause = failure_cause::none;
 };
 

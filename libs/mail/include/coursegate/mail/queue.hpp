@@ -89,7 +89,7 @@ public:
 
 private:
     async::task<result> deliver(queued_email& email); // sets `to` to the address that was tried
-    async::task<void> record_result(const queued_email& email, const result& done);
+    async::task<void> record_result(const queued_email& email, const result& send_result);
 
     db::pool& db_;
     std::optional<settings> server_;

@@ -17,9 +17,9 @@ void add_envelope(db::transaction& tx, const events::envelope& envelope);
 
 template <events::event E>
 base::uuid add(
-    db::transaction& tx, std::string_view service, const E& event, const events::cause& because = {})
+    db::transaction& tx, std::string_view service, const E& event, const events::cause& caused_by = {})
 {
-    const auto envelope = events::wrap(service, event, because);
+    const auto envelope = events::wrap(service, event, caused_by);
     add_envelope(tx, envelope);
     return envelope.id;
 }

@@ -64,18 +64,18 @@ public:
     // Writes UTF-8 from the top of the box, and returns the text's height. In a box with a height, line breaks
     // are blanks, and the letters shrink until the text fits, down to 5 points. A text that is still too long
     // ends with "…". A character that no installed font has is left out.
-    double draw_text(const box& into, const std::string& text, const text_style& how);
+    double draw_text(const box& area, const std::string& text, const text_style& style);
 
     void fill_box(const box& area, colour ink);
-    void draw_line(const std::vector<point>& through, colour ink, double thickness);
+    void draw_line(const std::vector<point>& points, colour ink, double thickness);
     // Draws the outlines, as far as they lie inside `within`.
     void draw_ellipses(const std::vector<ellipse>& all, const box& within, colour ink, double thickness);
     // Fills the box with `side` × `side` black and white squares. `is_black` lists them row by row.
-    void draw_bit_matrix(const box& into, const std::vector<bool>& is_black, int side);
+    void draw_bit_matrix(const box& area, const std::vector<bool>& is_black, int side);
     // Fills the box with a JPEG, which goes into the file as it is.
-    void draw_jpeg(const box& into, std::string_view file);
+    void draw_jpeg(const box& area, std::string_view file);
     // Covers the box with the middle of an image, `width` pixels wide, of four bytes a pixel. Ignores alpha.
-    void draw_cover_image(const box& into, const std::vector<std::uint8_t>& rgba, int width);
+    void draw_cover_image(const box& area, const std::vector<std::uint8_t>& rgba, int width);
     // Lays `ink` over the box, with an opacity that runs from `top` to `bottom` (0 to 1).
     void draw_gradient(const box& area, colour ink, double top, double bottom);
 
@@ -84,7 +84,7 @@ public:
 
 private:
     struct drawing;
-    std::unique_ptr<drawing> d_;
+    std::unique_ptr<drawing> drawing_;
 };
 
 } // namespace coursegate::pdf

@@ -42,7 +42,7 @@ enum class problem_severity
 };
 problem_severity severity_of(credential_problem problem);
 
-// True if no problem prevents saving. With `sure`, problems of severity `unverified` don't prevent it either.
-bool may_be_saved(const std::vector<credential_problem>& problems, bool sure);
+// True if no problem prevents saving. With `is_confirmed`, problems of severity `unverified` don't prevent it either.
+bool may_be_saved(const std::vector<credential_problem>& problems, bool is_confirmed);
 
 } // namespace coursegate::probe

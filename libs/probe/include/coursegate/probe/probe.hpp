@@ -60,6 +60,6 @@ async::task<result> run(settings options);
 
 // Adds to a report what only the site can know: "player_status", a word of faults::player_status, and
 // "playback_heard". An empty `player_status` means that no installation was asked, and makes both null.
-std::string with_player_status(const std::string& report, std::string_view player_status, bool is_heard);
+std::string with_player_status(const std::string& report, std::string_view player_status, bool is_audible);
 
 } // namespace coursegate::probe

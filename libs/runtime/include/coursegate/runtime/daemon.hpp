@@ -69,9 +69,9 @@ private:
 int report_fatal(const std::exception& error);
 
 // Call first in main: `read` reads the process's environment. Throws one base::bad_configuration that names every
-// error. --help prints `about` and the settings that `read` asks for, and exits with 0. --version also exits with 0,
+// error. --help prints `description` and the settings that `read` asks for, and exits with 0. --version also exits with 0,
 // and so does --check if it finds no error. Other arguments are refused with exit code 2.
-void configure(int argc, char** argv, const std::string& service, const std::string& about,
+void configure(int argc, char** argv, const std::string& service, const std::string& description,
     const std::function<void(environment&)>& read);
 
 } // namespace coursegate::runtime

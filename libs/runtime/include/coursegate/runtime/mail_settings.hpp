@@ -10,8 +10,8 @@
 namespace coursegate::runtime {
 
 // Returns nullopt if no mail server is configured. Partial settings are an error: emails need a sender, and a `site`
-// for their links. `what_for` ends a message of --help: "SMTP server for notifications".
+// for their links. `purpose` ends a message of --help: "SMTP server for notifications".
 std::optional<mail::settings> read_mail_settings(
-    environment& env, const std::string& site, const std::string& what_for);
+    environment& env, const std::string& site, const std::string& purpose);
 
 } // namespace coursegate::runtime

@@ -28,7 +28,7 @@ public:
     // `service` is the folder's name. `read` reads the daemon's own settings, after the common settings have been
     // read. Arguments and errors as in configure().
     slice_daemon(
-        int argc, char** argv, const std::string& service, const std::string& about,
+        int argc, char** argv, const std::string& service, const std::string& description,
         const std::function<void(environment&)>& read = [](environment&) {});
     explicit slice_daemon(slice_settings options); // for tests
     ~slice_daemon();

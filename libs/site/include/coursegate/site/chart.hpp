@@ -26,10 +26,10 @@ chart_scale money_scale(const page_translator& tr, base::currency in);          
 chart_scale duration_scale(const pages& site_pages, const page_translator& tr); // milliseconds
 chart_scale percent_scale();
 
-// `part` in whole per cent of `whole`, which may be 0. Only nothing is 0%, and only everything is 100%.
-std::int64_t percent_of(std::int64_t part, std::int64_t whole);
-// "12%", or a dash if `whole` is 0.
-std::string format_share(std::int64_t part, std::int64_t whole);
+// `part` in whole per cent of `total`, which may be 0. Only nothing is 0%, and only everything is 100%.
+std::int64_t percent_of(std::int64_t part, std::int64_t total);
+// "12%", or a dash if `total` is 0.
+std::string format_share(std::int64_t part, std::int64_t total);
 
 // A position on the horizontal axis.
 struct chart_point

@@ -28,8 +28,8 @@ template <base::described_enum E>
 E validate_choice(std::string_view text, const std::string& field)
 {
     std::vector<E> all;
-    for (const auto& known : base::enumerators<E>)
-        all.push_back(known.value);
+    for (const auto& enumerator : base::enumerators<E>)
+        all.push_back(enumerator.value);
     return validate_choice_among(text, field, all);
 }
 

@@ -25,6 +25,6 @@ std::optional<std::int32_t> visitor_mark(
 
 // Normalizes a `?from=` tag to at most 32 lowercase Latin or Cyrillic letters, digits, "-" and "_". Other characters
 // are dropped, so that a mistyped link still works.
-std::string normalize_source_tag(std::string_view entered);
+std::string normalize_source_tag(std::string_view raw_tag);
 
 } // namespace coursegate::site

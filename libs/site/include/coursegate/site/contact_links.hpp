@@ -22,19 +22,19 @@ public:
     contact_links() = default;
     // One statement. The permission `students` opens the page of any contact. Another one does if the person has a row
     // of accounts.v_contact_activity that needs it: name it as `listed_by` if the page lists such rows.
-    contact_links(db::transaction& tx, const visitor& who, const std::vector<base::uuid>& people,
+    contact_links(db::transaction& tx, const visitor& viewer, const std::vector<base::uuid>& people,
         right listed_by = right::students);
 
     // The same for rows. `user_id` is their member, which may be optional.
     template <class Row, class Base, class Id>
-    contact_links(db::transaction& tx, const visitor& who, const std::vector<Row>& rows, Id Base::* user_id,
-        right listed_by = right::students)
+    contact_links(db::transaction& tx, const visitor& viewer, const std::vector<Row>& rows,
+        Id Base::* user_id, right listed_by = right::students)
     {
         std::vector<base::uuid> people;
         for (const auto& row : rows)
             if (const std::optional<base::uuid> id = row.*user_id)
                 people.push_back(*id);
-        *this = contact_links(tx, who, people, listed_by);
+        *this = contact_links(tx, viewer, people, listed_by);
     }
 
     // Empty if the reader may not open the page.

@@ -16,13 +16,13 @@ struct course_title
     std::string title; // the course's id if it has no title
 };
 
-// Sorted by title. `only` limits the result to these courses, in the form that staff_rights returns.
+// Sorted by title. `course_ids` limits the result to these courses, in the form that staff_rights returns.
 std::vector<course_title> course_titles(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only = {});
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids = {});
 
 // The same without archived courses, for a form that creates something.
 std::vector<course_title> active_course_titles(
-    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& only);
+    db::transaction& tx, const std::optional<std::vector<std::int64_t>>& course_ids);
 
 // The title of a course in `all`, or its id.
 std::string find_course_title(const std::vector<course_title>& all, std::int64_t course_id);

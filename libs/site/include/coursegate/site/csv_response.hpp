@@ -12,7 +12,7 @@ namespace coursegate::site {
 // Sends the whole content at once, as the file `file` ("grants.csv").
 http::response csv_response(const std::string& file, std::string content);
 
-// Streams any number of rows in chunks: calls `more` until it returns the last chunk. If the database fails meanwhile,
+// Streams any number of rows in chunks: calls `next_chunk` until it returns the last chunk. If the database fails meanwhile,
 // the download is aborted, so that a partial file can't be mistaken for the whole.
 struct csv_chunk
 {
@@ -20,6 +20,6 @@ struct csv_chunk
     bool is_last = false;
 };
 http::response csv_stream(
-    const std::string& file, std::string head, std::function<async::task<csv_chunk>()> more);
+    const std::string& file, std::string head, std::function<async::task<csv_chunk>()> next_chunk);
 
 } // namespace coursegate::site

@@ -7,9 +7,9 @@
 
 namespace coursegate::site {
 
-// `whole` with the ETag of its body, or 304 and the ETag alone when If-None-Match names it (RFC 9110 13.1.2:
+// `response` with the ETag of its body, or 304 and the ETag alone when If-None-Match names it (RFC 9110 13.1.2:
 // a list, "*" for any, and a cache may have made the tag weak).
-http::response with_etag(const http::request& request, http::response whole);
+http::response with_etag(const http::request& request, http::response response);
 
 // Optimistic locking: a client that sends the ETag of `now` in If-Match wants to change only that version. Throws
 // `request_error` (outdated) if the resource has changed since. Without If-Match nothing is checked.

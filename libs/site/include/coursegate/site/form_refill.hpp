@@ -31,6 +31,6 @@ submitted_fields read_submitted_fields(const http::request& request);
 // - The page stops updating itself (data-from), which would undo all this.
 //
 // The form is found by its action and its hidden fields. Without such a form the page is unchanged.
-std::string refill_form(std::string_view html, const submitted_fields& sent, std::string_view field);
+std::string refill_form(std::string_view html, const submitted_fields& submitted, std::string_view field);
 
 } // namespace coursegate::site

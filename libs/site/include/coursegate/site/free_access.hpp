@@ -10,6 +10,6 @@
 namespace coursegate::site {
 
 // Throws `request_error` naming `field`. On a site without a shop nothing has a price, so it never throws.
-void require_free_access(const visitor& who, std::int64_t course_id, const std::string& field);
+void require_free_access(const visitor& viewer, std::int64_t course_id, const std::string& field);
 
 } // namespace coursegate::site

@@ -21,7 +21,7 @@ async::task<http::response> respond_with_json(http::request& request, response_f
 // For people, in a daemon whose pages web-gateway frames: the same outcomes as page parts, in the reader's language.
 // The response names the field of a refused form in refused_field_header.
 async::task<http::response> respond_with_page(
-    http::request& request, const pages& site_pages, const visitor& who, response_factory make);
+    http::request& request, const pages& site_pages, const visitor& viewer, response_factory make);
 
 // The status and the page for a request error.
 struct error_view
@@ -29,10 +29,10 @@ struct error_view
     int status = 400;
     page_part page{};
 };
-error_view make_error_view(const request_error& error, const pages& site_pages, const reader& who);
+error_view make_error_view(const request_error& error, const pages& site_pages, const reader& viewer);
 // The same. If a form of the admin area was refused for one field, the page asks for that field again and carries
 // the form's other fields along.
 error_view make_error_view(
-    const request_error& error, const pages& site_pages, const visitor& who, const http::request& request);
+    const request_error& error, const pages& site_pages, const visitor& viewer, const http::request& request);
 
 } // namespace coursegate::site

@@ -21,7 +21,7 @@ namespace coursegate::site {
 
 struct idempotent_call
 {
-    std::string who;       // the principal: keys are scoped to one caller
+    std::string principal; // keys are scoped to one caller
     std::string key;       // as sent
     std::string route;     // "POST /v1/grants"
     std::string body_hash; // SHA-256 of target and body

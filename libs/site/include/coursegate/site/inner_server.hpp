@@ -31,11 +31,11 @@ class slice_daemon;
 
 namespace coursegate::site {
 
-// The handler of one route. `who` lives as long as the call, so a stream must copy it. A visitor who is not signed in
+// The handler of one route. `viewer` lives as long as the call, so a stream must copy it. A visitor who is not signed in
 // has is_authenticated() false, but still has a language. The handler responds with a part
 // (to_response(pages::render_content(…))), JSON, a file, a redirect to a local path or a stream. Cookies don't pass
 // through the gateway.
-using route_handler = std::function<async::task<http::response>(http::request&, const visitor& who)>;
+using route_handler = std::function<async::task<http::response>(http::request&, const visitor& viewer)>;
 
 struct inner_route
 {

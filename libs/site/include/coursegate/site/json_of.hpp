@@ -48,8 +48,8 @@ nlohmann::json json_of(const T& value)
         return value ? json_of(*value) : nlohmann::json();
     else if constexpr (boost::mp11::mp_similar<T, std::vector<int>>::value) {
         auto out = nlohmann::json::array();
-        for (const auto& one : value)
-            out.push_back(json_of(one));
+        for (const auto& element : value)
+            out.push_back(json_of(element));
         return out;
     }
     else if constexpr (boost::describe::has_describe_members<T>::value) {

@@ -27,7 +27,7 @@ using text_line = std::vector<text_span>; // empty between paragraphs
 std::vector<text_line> parse_message(std::string_view markdown);
 
 // Splits a span at its placeholders. Use it for a line without markup, such as a subject.
-text_line split_placeholders(const text_span& whole);
+text_line split_placeholders(const text_span& source);
 
 struct rendered_message
 {

@@ -24,7 +24,7 @@ public:
         none, // for plain text
     };
     // Throws std::invalid_argument that says what is wrong with the source.
-    explicit mustache(std::string_view source, escaping how = escaping::html);
+    explicit mustache(std::string_view source, escaping mode = escaping::html);
 
     // The value of a name. Texts and pointed-to objects must live until the page is written.
     class fields;
@@ -66,13 +66,13 @@ private:
             markup, // an unescaped value
             section,
             inverted,
-        } is;
+        } type;
         std::string text{};              // for kind::text
         std::vector<std::string> path{}; // for all other kinds: {{asset.site_css}}; empty: {{.}}
         std::size_t end = 0;             // for a section: the index of the first part after it
     };
-    static value find(const scopes& where, const std::vector<std::string>& path);
-    void render_range(std::size_t from, std::size_t to, scopes& where, std::string& out) const;
+    static value find(const scopes& stack, const std::vector<std::string>& path);
+    void render_range(std::size_t from, std::size_t to, scopes& stack, std::string& out) const;
 
     std::vector<part> parts_;
     escaping escaping_;

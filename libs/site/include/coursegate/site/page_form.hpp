@@ -24,7 +24,7 @@ namespace coursegate::site {
 form submitted_form(const http::request& request, const form::limits& bounds = form::anonymous_limits);
 
 // The visitor as an actor, with the reason from the required field "reason".
-actor actor_with_reason(const visitor& who, const http::request& request, form& submitted);
+actor actor_with_reason(const visitor& viewer, const http::request& request, form& submitted);
 
 // The note for the student: the field "message_to_student". Returns nullopt if it is empty; the student then sees a
 // neutral sentence.
@@ -32,7 +32,7 @@ std::optional<std::string> note_for_student(form& submitted);
 
 // A form sent twice (a double click, a reload) is carried out once, by the key in its field "once". Throws
 // `request_error` (missing_field, invalid_value) naming that field.
-idempotent_call form_idempotency_key(const visitor& who, const http::request& request, form& submitted);
+idempotent_call form_idempotency_key(const visitor& viewer, const http::request& request, form& submitted);
 
 // A form error in the visitor's language.
 struct form_error
@@ -43,15 +43,16 @@ struct form_error
     bool empty() const { return sentence.empty(); }
 };
 
-// Translates a request_error that the handler has caught, and records its field in `who`.
-form_error record_form_error(const pages& site_pages, const visitor& who, const request_error& error);
+// Translates a request_error that the handler has caught, and records its field in `viewer`.
+form_error record_form_error(const pages& site_pages, const visitor& viewer, const request_error& error);
 
 // Runs `work` and returns its error; empty on success. Errors that other input can't fix (forbidden, not_found) are
 // rethrown: the middleware has pages for them.
-async::task<form_error> catch_form_error(const pages& site_pages, const visitor& who, async::task<void> work);
+async::task<form_error> catch_form_error(
+    const pages& site_pages, const visitor& viewer, async::task<void> work);
 // Like catch_form_error(), but returns only the sentence.
 async::task<std::string> catch_form_error_text(
-    const pages& site_pages, const visitor& who, async::task<void> work);
+    const pages& site_pages, const visitor& viewer, async::task<void> work);
 
 // ---- Error messages ----
 

@@ -8,10 +8,11 @@ namespace coursegate::site {
 
 struct page_translator : localizer
 {
-    page_translator(const pages& site_pages, const visitor& who) : page_translator(site_pages, reader_of(who))
+    page_translator(const pages& site_pages, const visitor& viewer)
+        : page_translator(site_pages, reader_of(viewer))
     {}
-    page_translator(const pages& site_pages, reader who)
-        : localizer(site_pages.translations(), who), seen_by(std::move(who))
+    page_translator(const pages& site_pages, reader viewer)
+        : localizer(site_pages.translations(), viewer), seen_by(std::move(viewer))
     {}
 
     reader seen_by;

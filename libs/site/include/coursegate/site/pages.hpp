@@ -41,7 +41,7 @@ std::string language_of(const http::request& request);
 reader reader_of(const http::request& request);
 
 // Where a page that went wrong sends this reader: "/dashboard" or "/".
-std::string home_path(const reader& who);
+std::string home_path(const reader& viewer);
 
 // The attribute by which web-gateway recognizes error_content(), also when another daemon rendered it.
 inline constexpr std::string_view error_page_marker = " data-problem=\"";
@@ -60,31 +60,32 @@ public:
     // after a change of language (default "/"), and `wide` with `sections` (handlers/middleware/staff_auth.hpp).
     // Throws std::logic_error when there is no such page.
     http::response render(
-        std::string_view page, const nlohmann::json& data, const reader& who, int status = 200) const;
+        std::string_view page, const nlohmann::json& data, const reader& viewer, int status = 200) const;
 
     // render_content() renders a page without layout.html, for a daemon whose pages web-gateway frames. wrap_in_layout() puts
     // such a part into the layout, for web-gateway; its `data` is as for render().
-    page_part render_content(std::string_view page, const nlohmann::json& data, const reader& who) const;
+    page_part render_content(std::string_view page, const nlohmann::json& data, const reader& viewer) const;
     http::response wrap_in_layout(
-        const page_part& inside, const nlohmann::json& data, const reader& who, int status = 200) const;
+        const page_part& content, const nlohmann::json& data, const reader& viewer, int status = 200) const;
 
     // Renders templates/<part>.part.html alone, for a page that updates itself.
-    std::string render_partial(std::string_view part, const nlohmann::json& data, const reader& who) const;
+    std::string render_partial(std::string_view part, const nlohmann::json& data, const reader& viewer) const;
 
     // Like render() and render_partial(), but filled from C++ objects instead of JSON.
-    http::response render_from(std::string_view page, const mustache::fields& data, const reader& who) const;
+    http::response render_from(
+        std::string_view page, const mustache::fields& data, const reader& viewer) const;
     std::string render_partial_from(
-        std::string_view part, const mustache::fields& data, const reader& who) const;
+        std::string_view part, const mustache::fields& data, const reader& viewer) const;
 
     // An error page in the reader's language: 400, 403, 404, 405, 413, 422, 429, 503, and 500 for everything
     // else.
-    http::response error_page(int status, const reader& who) const;
-    page_part error_content(int status, const reader& who) const;
+    http::response error_page(int status, const reader& viewer) const;
+    page_part error_content(int status, const reader& viewer) const;
 
     // A page with a heading, a sentence and a button that leads to `next_path`, all in the reader's language. The
     // button names the page that it leads to.
     page_part message_page(const std::string& heading, const std::string& sentence,
-        const std::string& next_path, const reader& who) const;
+        const std::string& next_path, const reader& viewer) const;
 
     // The catalogue of the pages' texts.
     const catalogue& translations() const { return texts_; }
@@ -93,24 +94,24 @@ public:
     {
         return texts_.text(language, msgid, args);
     }
-    std::string text(std::string_view language, std::string_view one, std::string_view many,
+    std::string text(std::string_view language, std::string_view singular, std::string_view plural,
         std::int64_t count, const values& args = {}) const
     {
-        return texts_.text(language, one, many, count, args);
+        return texts_.text(language, singular, plural, count, args);
     }
 
     // Times as a texts::localizer formats them.
-    std::string format_time(base::time_point time, base::time_point now, const reader& who) const
+    std::string format_time(base::time_point time, base::time_point now, const reader& viewer) const
     {
-        return localizer(texts_, who, now).format_time(time);
+        return localizer(texts_, viewer, now).format_time(time);
     }
-    std::string format_day(base::time_point time, const reader& who) const
+    std::string format_day(base::time_point time, const reader& viewer) const
     {
-        return localizer(texts_, who).format_day(time);
+        return localizer(texts_, viewer).format_day(time);
     }
-    std::string time_ago(base::time_point time, base::time_point now, const reader& who) const
+    std::string time_ago(base::time_point time, base::time_point now, const reader& viewer) const
     {
-        return localizer(texts_, who, now).time_ago(time);
+        return localizer(texts_, viewer, now).time_ago(time);
     }
 
     // "/assets/<hash>.site.css": the name changes with the content, so it may be cached forever.
@@ -120,11 +121,11 @@ public:
 private:
     struct templates;
     http::response render_page(
-        std::string_view page, mustache::value data, const reader& who, int status) const;
-    page_part render_content_from(std::string_view page, mustache::value data, const reader& who) const;
+        std::string_view page, mustache::value data, const reader& viewer, int status) const;
+    page_part render_content_from(std::string_view page, mustache::value data, const reader& viewer) const;
     http::response fill_layout(
-        const page_part& inside, mustache::value data, const reader& who, int status) const;
-    std::string fill_part(std::string_view part, mustache::value data, const reader& who) const;
+        const page_part& content, mustache::value data, const reader& viewer, int status) const;
+    std::string fill_part(std::string_view part, mustache::value data, const reader& viewer) const;
     nlohmann::json common_data(std::string_view language) const;
 
     catalogue texts_;

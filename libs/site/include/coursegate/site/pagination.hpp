@@ -17,10 +17,10 @@ namespace coursegate::site {
 template <class Row>
 bool drop_extra_row(std::vector<Row>& rows, int limit)
 {
-    const bool more = rows.size() > static_cast<std::size_t>(limit);
-    if (more)
+    const bool has_more = rows.size() > static_cast<std::size_t>(limit);
+    if (has_more)
         rows.pop_back();
-    return more;
+    return has_more;
 }
 
 // `rows` as above. `shape` writes a row, `cursor` says where the page behind it begins.
@@ -28,12 +28,12 @@ template <class Row, class Shape, class Cursor>
 nlohmann::json list_response(
     const std::string& name, std::vector<Row> rows, int limit, Shape shape, Cursor cursor)
 {
-    const bool more = drop_extra_row(rows, limit);
+    const bool has_more = drop_extra_row(rows, limit);
     nlohmann::json out;
     auto& list = out[name] = nlohmann::json::array();
     for (const auto& row : rows)
         list.push_back(shape(row));
-    out["next_cursor"] = more ? nlohmann::json(cursor(rows.back())) : nlohmann::json();
+    out["next_cursor"] = has_more ? nlohmann::json(cursor(rows.back())) : nlohmann::json();
     return out;
 }
 

@@ -18,15 +18,16 @@ namespace coursegate::site {
 class replay_guard
 {
 public:
-    explicit replay_guard(base::time_point began = base::now()) : began_(began) {}
+    explicit replay_guard(base::time_point started_at = base::now()) : started_at_(started_at) {}
 
     // `header` is a Coursegate-Caller that read_caller() has accepted, `signed_at` what it read there.
     bool is_first_use(
         std::string_view header, base::time_point signed_at, base::time_point now = base::now());
 
 private:
-    base::time_point began_;
-    std::map<std::chrono::seconds, std::unordered_set<std::size_t>> seen_; // by the second of signing
+    base::time_point started_at_;
+    std::map<std::chrono::seconds, std::unordered_set<std::size_t>>
+        used_signatures_; // by the second of signing
 };
 
 } // namespace coursegate::site

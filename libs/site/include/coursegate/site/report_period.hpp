@@ -19,7 +19,7 @@ int read_period_days(query_reader& query);
 struct report_period
 {
     // The last `days` days, including today.
-    report_period(int days, base::time_point now, const reader& who);
+    report_period(int days, base::time_point now, const reader& viewer);
 
     int days;
     // The start of each bar, followed by the end of the last. A bar is an hour of one day, a week of a year, and

@@ -79,10 +79,10 @@ inline request_error invalid(std::string field, std::string message)
     return request_error(error_kind::invalid, slug::invalid_value, std::move(message), std::move(field));
 }
 
-inline request_error invalid(std::string field, input::error_message wrong)
+inline request_error invalid(std::string field, input::error_message message)
 {
-    auto out = invalid(std::move(field), wrong.in_english());
-    out.set_user_message(std::move(wrong));
+    auto out = invalid(std::move(field), message.in_english());
+    out.set_user_message(std::move(message));
     return out;
 }
 

@@ -33,8 +33,8 @@ public:
     template <class T>
     std::optional<T> optional_text(const char* name, T (*check)(std::string_view, const std::string&))
     {
-        const auto given = optional_text(name);
-        return given ? std::optional(check(*given, field_path(name))) : std::nullopt;
+        const auto raw_text = optional_text(name);
+        return raw_text ? std::optional(check(*raw_text, field_path(name))) : std::nullopt;
     }
     template <base::described_enum E>
     E choice(const char* name)
@@ -97,8 +97,8 @@ public:
     template <class T>
     std::optional<T> text(const char* name, T (*check)(std::string_view, const std::string&))
     {
-        const auto given = text(name);
-        return given ? std::optional(check(*given, name)) : std::nullopt;
+        const auto raw_text = text(name);
+        return raw_text ? std::optional(check(*raw_text, name)) : std::nullopt;
     }
     template <base::described_enum E>
     std::optional<E> choice(const char* name)

@@ -20,7 +20,7 @@ inline constexpr std::chrono::seconds signature_ttl{60}; // also the allowed clo
 
 struct caller
 {
-    visitor who;                  // for an anonymous visitor only language and time zone
+    visitor viewer;               // for an anonymous visitor only language and time zone
     std::string address;          // the person's IP address; empty if a daemon acts for the person
     std::string request_id;       // identifies the request in logs, events and the audit log
     base::time_point signed_at{}; // set by read_caller()

@@ -28,33 +28,37 @@ team_rights parse_team_rights(const std::vector<std::string>& names);
 // everything.
 struct staff_rights
 {
-    bool sees_all = false;      // every course and everybody in it
-    bool changes_all = false;   // an author's settings in every course, and people, who belong to no course
-    bool repairs = false;       // may ask daemons to retry what failed
-    bool helps_people = false;  // may restore a user's sign-in; authors may for their own students
-    std::set<std::int64_t> own; // an author's courses, and those in whose teams the person holds the right
+    bool sees_all = false;    // every course and everybody in it
+    bool changes_all = false; // an author's settings in every course, and people, who belong to no course
+    bool repairs_all = false; // may ask daemons to retry what failed
+    bool restores_sign_in = false; // may restore a user's sign-in; authors may for their own students
+    std::set<std::int64_t>
+        own_courses; // an author's courses, and those in whose teams the person holds the right
 
-    bool is_staff() const { return sees_all || changes_all || repairs || !own.empty(); }
-    bool can_view(std::int64_t course_id) const { return sees_all || own.contains(course_id); }
-    bool can_edit(std::int64_t course_id) const { return changes_all || own.contains(course_id); }
-    bool can_edit_any() const { return changes_all || !own.empty(); }
-    bool can_repair(std::int64_t course_id) const { return repairs || own.contains(course_id); }
+    bool is_staff() const { return sees_all || changes_all || repairs_all || !own_courses.empty(); }
+    bool can_view(std::int64_t course_id) const { return sees_all || own_courses.contains(course_id); }
+    bool can_edit(std::int64_t course_id) const { return changes_all || own_courses.contains(course_id); }
+    bool can_edit_any() const { return changes_all || !own_courses.empty(); }
+    bool can_repair(std::int64_t course_id) const { return repairs_all || own_courses.contains(course_id); }
     // nullopt means all courses.
     std::optional<std::vector<std::int64_t>> viewable_courses() const;
     std::optional<std::vector<std::int64_t>> editable_courses() const;
 };
 
 staff_rights rights_of(const std::set<std::string>& roles, const std::set<std::int64_t>& authors_of);
-// The same for an action that `needed` allows: the courses where `teams` has this right count as own.
+// The same for an action that `required_right` allows: the courses where `teams` has this right count as own.
 staff_rights rights_of(const std::set<std::string>& roles, const std::set<std::int64_t>& authors_of,
-    const team_rights& teams, right needed);
+    const team_rights& teams, right required_right);
 // The rights of the admin token.
 staff_rights all_rights();
 
 // These throw `request_error` naming `field`: not_found for a course that the user may not see (which hides even its
 // existence), forbidden for a course that the user may only view.
-void require_can_view(const staff_rights& may, std::int64_t course_id, const std::string& field = "course");
-void require_can_repair(const staff_rights& may, std::int64_t course_id, const std::string& field = "course");
-void require_can_edit(const staff_rights& may, std::int64_t course_id, const std::string& field = "course");
+void require_can_view(
+    const staff_rights& rights, std::int64_t course_id, const std::string& field = "course");
+void require_can_repair(
+    const staff_rights& rights, std::int64_t course_id, const std::string& field = "course");
+void require_can_edit(
+    const staff_rights& rights, std::int64_t course_id, const std::string& field = "course");
 
 } // namespace coursegate::site

@@ -11,7 +11,7 @@
 
 namespace coursegate::site {
 
-// A validation error that pages show in the reader's language: validation_error("days", say("…")). `args` fills the
+// A validation error that pages show in the reader's language: validation_error("days", msg("…")). `args` fills the
 // text's placeholders.
 request_error validation_error(
     std::string field, std::string_view text, std::vector<std::pair<std::string, std::string>> args = {});

@@ -22,7 +22,7 @@ time_input to_time_input(base::time_point time, const std::string& time_zone);
 
 // Throws `request_error` naming `field` if the text is no time, the zone is unknown, the clocks jump over the time, or
 // they show it twice and `repeat` has not chosen.
-base::time_point validate_time_input(const time_input& typed, const std::string& field);
+base::time_point validate_time_input(const time_input& entered_time, const std::string& field);
 
 // The same time of day, `days` later in the calendar of the zone. A time that the clocks jump over becomes the moment
 // of the jump, and a time that they show twice becomes the first.
@@ -34,7 +34,7 @@ int calendar_days_until(
 
 // For a form: `zones.cities` and `zones.others` (value, label, is_chosen); `is_repeated`, and then `first` and
 // `second` (zone, is_chosen).
-nlohmann::json time_choices(const texts::localizer& tr, const time_input& typed);
+nlohmann::json time_choices(const texts::localizer& tr, const time_input& entered_time);
 
 using texts::format_time_zone;
 using texts::offset_of_zone;

@@ -50,7 +50,7 @@ struct visitor
     std::set<std::int64_t> authors_of{};    // courses
     std::optional<base::uuid> api_key_id{}; // set for an API key; then there is no session
     std::set<std::string> scopes{};         // the scopes of that key
-    std::optional<std::string> through{};   // the daemon that acts for the user; then no session or key
+    std::optional<std::string> via_daemon{}; // the daemon that acts for the user; then no session or key
     std::string program{}; // "admin-token", or a daemon that acts for itself; then there is no user
     std::optional<std::string> on_behalf_of{}; // the person that the admin token's holder names
     auth_state auth{};                         // how strongly the user is authenticated in this session
@@ -69,16 +69,16 @@ struct visitor
 };
 
 // The visitor as the reader of a page.
-reader reader_of(const visitor& who);
+reader reader_of(const visitor& viewer);
 
 // What the visitor may do on the route of this request.
-staff_rights rights_of(const visitor& who);
-// The visitor's rights where `needed` is required: for a part of a page, or an action with its own permission.
-staff_rights rights_of(const visitor& who, right needed);
+staff_rights rights_of(const visitor& viewer);
+// The visitor's rights where `required_right` is required: for a part of a page, or an action with its own permission.
+staff_rights rights_of(const visitor& viewer, right required_right);
 
 // Throw `request_error`, as staff_rights.hpp says.
-void require_can_view(const visitor& who, std::int64_t course_id);
-void require_can_repair(const visitor& who, std::int64_t course_id);
-void require_can_edit(const visitor& who, std::int64_t course_id);
+void require_can_view(const visitor& viewer, std::int64_t course_id);
+void require_can_repair(const visitor& viewer, std::int64_t course_id);
+void require_can_edit(const visitor& viewer, std::int64_t course_id);
 
 } // namespace coursegate::site

@@ -53,8 +53,8 @@ struct slice
     std::vector<today_line> today_lines;
     std::vector<row_kind> row_kinds;
     std::vector<notification_topic> topics;
-    std::vector<encrypted_column> boxes; // all its encrypted columns, including those of the built-in tables
-    bool redrives = false;               // it may read any service's dead letters, to show and redrive them
+    std::vector<encrypted_column> encrypted_columns; // including those of the built-in tables
+    bool redrives = false;                 // it may read any service's dead letters, to show and redrive them
     std::vector<db::migration> migrations; // the migrations of its schemas, in order
 
     std::vector<api_call> calls; // the routes of web-gateway that its token opens
@@ -67,8 +67,8 @@ struct slice
     // How many of them it opens beside a pool of this size: at most half that size, rounded up.
     int extra_connections_beside(int pool_size) const;
 
-    bool extends(std::string_view point) const;  // "access.v_entitlements"
-    bool may_audit(std::string_view what) const; // whether `audits` covers an action such as "guest.invite"
+    bool extends(std::string_view point) const;    // "access.v_entitlements"
+    bool may_audit(std::string_view action) const; // whether `audits` covers an action such as "guest.invite"
 
     std::string role() const;         // "coursegate_stepik_sync": default login role
     std::string url_variable() const; // "STEPIK_SYNC": suffix of DATABASE_URL_… and AMQP_URL_…

@@ -25,7 +25,7 @@ struct stepik_login_settings
 // A person who has just given consent at Stepik.
 struct stepik_visitor
 {
-    stepik_account who; // without emails and courses
+    stepik_account account; // without emails and courses
     stepik_tokens tokens;
     std::vector<std::int64_t> email_ids{}; // Stepik's ids of the person's email addresses
 };

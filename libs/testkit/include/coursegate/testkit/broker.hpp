@@ -13,8 +13,8 @@ namespace coursegate::testkit {
 class broker
 {
 public:
-    // Declares `wanted` under a new prefix. With `settle`, also waits the few seconds that new quorum queues need.
-    explicit broker(const amqp::topology& wanted, bool settle = false);
+    // Declares `topology` under a new prefix. With `settle`, also waits the few seconds that new quorum queues need.
+    explicit broker(const amqp::topology& topology, bool settle = false);
     ~broker(); // removes the queues and exchanges
     broker(const broker&) = delete;
 

@@ -44,19 +44,19 @@ public:
         std::string text; // the HTML for a page, else the body
     };
 
-    test_response get(const site::visitor& who, const std::string& target)
+    test_response get(const site::visitor& viewer, const std::string& target)
     {
-        return call(who, "GET", target);
+        return call(viewer, "GET", target);
     }
     // Posts a form, and adds the csrf field.
-    test_response post(const site::visitor& who, const std::string& target, const fields& sent)
+    test_response post(const site::visitor& viewer, const std::string& target, const fields& sent)
     {
-        std::string body = "csrf=" + base::percent_encode(who.csrf);
+        std::string body = "csrf=" + base::percent_encode(viewer.csrf);
         for (const auto& [name, value] : sent)
             body += "&" + base::percent_encode(name) + "=" + base::percent_encode(value);
-        return call(who, "POST", target, body, {{"Content-Type", "application/x-www-form-urlencoded"}});
+        return call(viewer, "POST", target, body, {{"Content-Type", "application/x-www-form-urlencoded"}});
     }
-    test_response call(const site::visitor& who, const std::string& method, const std::string& target,
+    test_response call(const site::visitor& viewer, const std::string& method, const std::string& target,
         const std::string& body = {}, const fields& headers = {{"Content-Type", "application/json"}})
     {
         http::client_request request;
@@ -65,15 +65,15 @@ public:
         request.body = body;
         for (const auto& [name, value] : headers)
             request.headers.set(name, value);
-        site::caller by{who, "203.0.113.7", base::to_string(base::new_uuid())};
-        if (!who.teams.empty())
-            by.who.route_needs = required_right(method, target.substr(0, target.find('?')));
+        site::caller by{viewer, "203.0.113.7", base::to_string(base::new_uuid())};
+        if (!viewer.teams.empty())
+            by.viewer.route_needs = required_right(method, target.substr(0, target.find('?')));
         request.headers.set(std::string(site::caller_header),
             site::sign_caller(token_, {method, target, body, site::signed_headers(request.headers)}, by));
         site::announce_body(token_, target, request);
-        auto got = run(loop_, [&] { return web_.send(request); });
-        REQUIRE(got.has_value());
-        test_response out{got->status, got->headers, std::move(got->body)};
+        auto result = run(loop_, [&] { return web_.send(request); });
+        REQUIRE(result.has_value());
+        test_response out{result->status, result->headers, std::move(result->body)};
         if (out.headers.get("Content-Type").value_or("").starts_with(site::part_type)) {
             const auto part = site::parse_page_part(out.text);
             REQUIRE(part);

@@ -34,7 +34,7 @@ public:
     std::string validate_response(
         std::string method, const std::string& target, int status, const nlohmann::json& body) const;
     std::string validate_against_schema(
-        const nlohmann::json& schema, const nlohmann::json& value, const std::string& where) const;
+        const nlohmann::json& schema, const nlohmann::json& value, const std::string& location) const;
 
 private:
     const nlohmann::json& resolve_ref(const nlohmann::json& node) const;

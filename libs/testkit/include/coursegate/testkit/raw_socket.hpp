@@ -156,8 +156,8 @@ inline async::task<std::shared_ptr<peer>> dial(int port)
 {
     const auto ex = co_await asio::this_coro::executor;
     tcp::socket socket(ex);
-    const tcp::endpoint there(asio::ip::address_v4::loopback(), static_cast<std::uint16_t>(port));
-    co_await socket.async_connect(there, asio::use_awaitable);
+    const tcp::endpoint endpoint(asio::ip::address_v4::loopback(), static_cast<std::uint16_t>(port));
+    co_await socket.async_connect(endpoint, asio::use_awaitable);
     co_return std::make_shared<peer>(std::move(socket));
 }
 

@@ -43,10 +43,11 @@ auto run(boost::asio::io_context& loop, F body, std::chrono::milliseconds limit 
 // Lets the handlers that are ready run first.
 async::task<void> yield();
 
-// Polls `done` (every 10 ms) until it is true. False after `limit`. The blocking form is for tests without a
+// Polls `condition` (every 10 ms) until it is true. False after `limit`. The blocking form is for tests without a
 // loop.
-bool eventually(std::chrono::milliseconds limit, base::move_only_function<bool()> done);
-async::task<bool> eventually_async(std::chrono::milliseconds limit, base::move_only_function<bool()> done);
+bool eventually(std::chrono::milliseconds limit, base::move_only_function<bool()> condition);
+async::task<bool> eventually_async(
+    std::chrono::milliseconds limit, base::move_only_function<bool()> condition);
 
 // A clock that the test advances manually.
 class fake_clock final : public base::clock

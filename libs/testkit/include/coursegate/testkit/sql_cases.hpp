@@ -27,8 +27,8 @@ struct sql_case
 inline void check_sql_cases(database& data, const std::string& service, const std::string& state_query,
     const std::vector<sql_case>& cases)
 {
-    for (const auto& each : cases) {
-        INFO(each.name);
+    for (const auto& test_case : cases) {
+        INFO(test_case.name);
         data.owner().transact([&](db::transaction& tx) {
             const auto rows_of = [&](const std::string& query) {
                 const auto text = "select coalesce(string_agg(r::text, ' '), '') from (" + query + ") r";
@@ -36,9 +36,9 @@ inline void check_sql_cases(database& data, const std::string& service, const st
                     .as<std::string>();
             };
             tx.exec_script(
-                "savepoint sql_case;" + each.setup + ";set local role " + slices::find(service).role());
-            CHECK(rows_of(each.query) == each.result);
-            CHECK(rows_of(state_query) == each.state);
+                "savepoint sql_case;" + test_case.setup + ";set local role " + slices::find(service).role());
+            CHECK(rows_of(test_case.query) == test_case.result);
+            CHECK(rows_of(state_query) == test_case.state);
             tx.exec_script("rollback to sql_case");
         });
     }

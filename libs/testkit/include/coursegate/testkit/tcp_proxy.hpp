@@ -27,9 +27,9 @@ public:
     // `original` with host and port replaced by the proxy's.
     std::string url(const std::string& original) const;
 
-    void reset_connections();   // resets every open connection, both ways; new ones are accepted
-    void set_refusing(bool on); // new connections are reset at once, as by a server that is down
-    void pause();               // stops forwarding: no bytes are lost, and connections stay open
+    void reset_connections();            // resets every open connection, both ways; new ones are accepted
+    void set_refusing(bool is_refusing); // new connections are reset at once, as by a server that is down
+    void pause();                        // stops forwarding: no bytes are lost, and connections stay open
     void resume();
     void set_delay(std::chrono::milliseconds each_way); // per chunk and direction; 0: none
     void half_close(); // ends the direction server → client of every open connection; the other one continues

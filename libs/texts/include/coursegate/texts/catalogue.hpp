@@ -20,9 +20,9 @@ std::optional<std::string> preferred_language(std::string_view accept_language);
 // The values for the {placeholders} of a text.
 using values = std::vector<std::pair<std::string_view, std::string>>;
 
-// Marks a catalogue text in the code: tests/lint/texts looks for say("…") and checks that every language has
+// Marks a catalogue text in the code: tests/lint/texts looks for msg("…") and checks that every language has
 // the text.
-constexpr std::string_view say(std::string_view msgid)
+constexpr std::string_view msg(std::string_view msgid)
 {
     return msgid;
 }
@@ -43,7 +43,7 @@ public:
 
     std::string text(std::string_view language, std::string_view msgid, const values& args = {}) const;
     // Picks the plural form for `count` in this language, and fills in {n}.
-    std::string text(std::string_view language, std::string_view one, std::string_view many,
+    std::string text(std::string_view language, std::string_view singular, std::string_view plural,
         std::int64_t count, const values& args = {}) const;
 };
 

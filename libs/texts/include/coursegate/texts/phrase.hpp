@@ -19,16 +19,16 @@ struct phrase
     using named_times = std::map<std::string, base::time_point>;
 
     phrase() = default;
-    phrase(std::string_view msgid, named_values args = {}, named_times at = {})
-        : text(msgid), values(std::move(args)), times(std::move(at))
+    phrase(std::string_view msgid, named_values args = {}, named_times moments = {})
+        : text(msgid), values(std::move(args)), times(std::move(moments))
     {}
-    phrase(std::string_view singular, std::string_view plural, std::int64_t count)
-        : text(singular), many(plural), n(count)
+    phrase(std::string_view singular, std::string_view plural_form, std::int64_t number)
+        : text(singular), plural(plural_form), count(number)
     {}
 
     std::string text;
-    std::string many; // the English plural of `text`, chosen by `n`; empty: the text has one form
-    std::int64_t n = 0;
+    std::string plural; // the English plural of `text`, chosen by `count`; empty: the text has one form
+    std::int64_t count = 0;
     named_values values;      // "response" is a provider's own message, which in_english() appends
     named_times times;        // formatted in the reader's time zone
     std::vector<phrase> list; // fills {list}, with "; " between the items
@@ -42,7 +42,8 @@ std::string translate(const localizer& tr, const std::vector<phrase>& sentences)
 std::string in_english(const phrase& sentence);
 std::string in_english(const std::vector<phrase>& sentences);
 
-// A JSON array of objects with the members of `phrase`; times are ISO 8601. A string in the array is a phrase without
+// A JSON array of objects with the members of `phrase`, where `plural` has the key "many" and `count` the key "n".
+// Times are ISO 8601. A string in the array is a phrase without
 // values. SQL may write the same: tests/lint/texts finds what follows `'text', ` and `'many', `.
 std::string to_json(const std::vector<phrase>& phrases);
 // Throws std::exception where `json` has another shape.

@@ -5,27 +5,27 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // Empty: the order may be paid.
 std::string_view checkout_rejection_reason(const payable_order& order, const payment& payment)
 {
     if (!order.state)
-        return say("Order not found. You have not been charged.");
-    if (!order.is_theirs)
-        return say(
+        return msg("Order not found. You have not been charged.");
+    if (!order.belongs_to_payer)
+        return msg(
             "This order belongs to someone else. Place your own order to get access. You have not been "
             "charged.");
     switch (*order.state) {
     case payable_state::paid:
-        return say("This order is already paid. You do not need to pay again.");
+        return msg("This order is already paid. You do not need to pay again.");
     case payable_state::over:
-        return say("This order has expired. Please order again. You have not been charged.");
+        return msg("This order has expired. Please order again. You have not been charged.");
     case payable_state::open:
         break;
     }
     if (payment.currency != "XTR" || payment.amount != order.stars)
-        return say("The price has changed. Please order again. You have not been charged.");
+        return msg("The price has changed. Please order again. You have not been charged.");
     return {};
 }
 

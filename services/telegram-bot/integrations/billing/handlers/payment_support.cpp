@@ -13,28 +13,28 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string_view order_status_text(order_state state)
 {
     switch (state) {
     case order_state::open:
-        return say("The order is awaiting payment.");
+        return msg("The order is awaiting payment.");
     case order_state::paid:
-        return say("The order is paid.");
+        return msg("The order is paid.");
     case order_state::refunded:
-        return say("The order was refunded.");
+        return msg("The order was refunded.");
     case order_state::expired:
     case order_state::cancelled:
         break;
     }
-    return say("The order was not paid.");
+    return msg("The order was not paid.");
 }
 
 // The contact stays tappable: it is what the person came for.
 std::string seller_line(const update_context& update, const std::string& seller, const std::string& contact)
 {
-    return translate_html(update.tr, say("Seller: {seller}"), {{"seller", truncate_text(seller, 100)}}) +
+    return translate_html(update.tr, msg("Seller: {seller}"), {{"seller", truncate_text(seller, 100)}}) +
            (contact.empty() ? "" : "\n" + escape_keeping_links(truncate_text(contact, 200)));
 }
 
@@ -43,7 +43,7 @@ message orders_message(
 {
     message out;
     for (const auto& order : orders) {
-        const auto name = update.tr.text(say("Order #{number}"), {{"number", std::to_string(order.number)}});
+        const auto name = update.tr.text(msg("Order #{number}"), {{"number", std::to_string(order.number)}});
         out.html += bold_title_html(name) + " · " + escape_html(update.tr.format_day(order.created_at)) +
                     "\n" + title_html(order.title) +
                     (order.stars ? " · " + std::to_string(*order.stars) + " ⭐" : "") + "\n" +
@@ -54,14 +54,14 @@ message orders_message(
                 {site_page_button(ctx, "/purchases/" + base::to_string(order.order_id), name)});
     }
     out.html += translate_html(
-        update.tr, say("For refunds or questions, contact the seller and include your order number. Telegram "
+        update.tr, msg("For refunds or questions, contact the seller and include your order number. Telegram "
                        "support cannot help with purchases made here."));
     return out;
 }
 
 message sellers_message(const update_context& update, const std::vector<star_product>& products)
 {
-    message out{translate_html(update.tr, say("No orders found for this Telegram account."))};
+    message out{translate_html(update.tr, msg("No orders found for this Telegram account."))};
     std::set<std::string> sellers;
     for (const auto& p : products)
         if (update.bot.serves_course(p.course_id) && sellers.size() < 5)
@@ -69,7 +69,7 @@ message sellers_message(const update_context& update, const std::vector<star_pro
     if (!sellers.empty())
         out.html +=
             " " + translate_html(update.tr,
-                      say("If you were still charged Stars, send your Telegram receipt to the seller."));
+                      msg("If you were still charged Stars, send your Telegram receipt to the seller."));
     for (const auto& line : sellers)
         out.html += "\n\n" + line;
     out.rows.push_back({home_button(update)});

@@ -14,43 +14,43 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 std::string_view purchase_error_text(const std::string& refusal)
 {
     if (refusal == "bought_already")
-        return say("You already own this.");
+        return msg("You already own this.");
     if (refusal == "price_changed")
-        return say("The price has changed. Open the lesson again to see it.");
+        return msg("The price has changed. Open the lesson again to see it.");
     if (refusal == "terms_changed")
-        return say("The seller has changed this offer. Open the lesson again to see it.");
+        return msg("The seller has changed this offer. Open the lesson again to see it.");
     if (refusal == "sold_out")
-        return say("Sold out");
+        return msg("Sold out");
     if (refusal == "held_too_long")
-        return say(
+        return msg(
             "These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller.");
     if (refusal == "cannot_renew")
-        return say("This purchase does not renew automatically.");
+        return msg("This purchase does not renew automatically.");
     if (refusal == "not_on_sale")
-        return say("This item can no longer be purchased with Telegram Stars.");
-    return say("Something went wrong. Try again in a minute.");
+        return msg("This item can no longer be purchased with Telegram Stars.");
+    return msg("Something went wrong. Try again in a minute.");
 }
 
 message invoice_message(
-    const update_context& update, const nlohmann::json& bought, std::int64_t stars, bool renews)
+    const update_context& update, const nlohmann::json& product, std::int64_t stars, bool renews)
 {
     message out;
-    out.html = (stars == 0 ? "✅ " : "⭐ ") + bold_title_html(bought.value("title", "")) + "\n";
+    out.html = (stars == 0 ? "✅ " : "⭐ ") + bold_title_html(product.value("title", "")) + "\n";
     // The lesson's card may be weeks old. The order keeps its unlock mode, so this sentence holds.
-    if (const auto how = bought.value("unlock_description", ""); !how.empty())
-        out.html += escape_html(how) + "\n";
+    if (const auto unlock_description = product.value("unlock_description", ""); !unlock_description.empty())
+        out.html += escape_html(unlock_description) + "\n";
     if (stars == 0) {
-        out.html += translate_html(update.tr, say("You are all set. No payment is required."));
+        out.html += translate_html(update.tr, msg("You are all set. No payment is required."));
         return out;
     }
-    const auto link = bought.value("pay_url", "");
+    const auto link = product.value("pay_url", "");
     if (link.empty()) {
-        out.html += translate_html(update.tr, say("The invoice is not ready yet. Try again in a minute."));
+        out.html += translate_html(update.tr, msg("The invoice is not ready yet. Try again in a minute."));
         return out;
     }
     const texts::values price{{"stars", std::to_string(stars)},
@@ -58,33 +58,34 @@ message invoice_message(
     if (renews)
         out.html +=
             translate_html(update.tr,
-                say("Telegram will charge ⭐ {stars} now, on {day}, and then every 30 days. Cancel anytime: /subscriptions"),
+                msg("Telegram will charge ⭐ {stars} now, on {day}, and then every 30 days. Cancel anytime: /subscriptions"),
                 price) +
             "\n";
-    out.html += translate_html(update.tr, bought.value("held_until", nlohmann::json()).is_null()
-                                              ? say("The invoice expires in 30 minutes.")
-                                              : say("Your seat is reserved for 10 minutes."));
-    out.rows.push_back({url_button(update.tr.text(say("Pay ⭐ {stars}"), price), link)});
-    if (!renews && bought.value("can_renew", false))
-        out.rows.push_back({callback_button(update.tr.text(say("Subscribe: ⭐ {stars} every 30 days"), price),
+    out.html += translate_html(update.tr, product.value("held_until", nlohmann::json()).is_null()
+                                              ? msg("The invoice expires in 30 minutes.")
+                                              : msg("Your seat is reserved for 10 minutes."));
+    out.rows.push_back({url_button(update.tr.text(msg("Pay ⭐ {stars}"), price), link)});
+    if (!renews && product.value("can_renew", false))
+        out.rows.push_back({callback_button(update.tr.text(msg("Subscribe: ⭐ {stars} every 30 days"), price),
             update.update.data + "_renews")});
     return out;
 }
 
 // " · 3 seats left", " · Sold out"; empty for an unlimited product.
-std::string format_seats_left(const update_context& update, std::optional<int> left)
+std::string format_seats_left(const update_context& update, std::optional<int> seats_left)
 {
-    if (!left)
+    if (!seats_left)
         return {};
-    return " · " + (*left == 0 ? update.tr.text(say("Sold out"))
-                               : update.tr.plural(say("{n} seat left"), say("{n} seats left"), *left));
+    return " · " + (*seats_left == 0
+                           ? update.tr.text(msg("Sold out"))
+                           : update.tr.plural(msg("{n} seat left"), msg("{n} seats left"), *seats_left));
 }
 
 std::string buy_label(const update_context& update, std::int64_t stars, bool renews)
 {
-    return update.tr.text(stars == 0 ? say("Get it for free")
-                          : renews   ? say("Subscribe: ⭐ {stars} every 30 days")
-                                     : say("Buy for {stars} ⭐"),
+    return update.tr.text(stars == 0 ? msg("Get it for free")
+                          : renews   ? msg("Subscribe: ⭐ {stars} every 30 days")
+                                     : msg("Buy for {stars} ⭐"),
         {{"stars", std::to_string(stars)}});
 }
 
@@ -94,9 +95,9 @@ std::vector<offered_product> list_star_products(db::transaction& tx, const updat
 {
     std::vector<offered_product> out;
     for (const auto& product : read_star_products(tx)) {
-        auto price = product.stars == 0 ? update.tr.text(say("Free")) : std::to_string(product.stars) + " ⭐";
+        auto price = product.stars == 0 ? update.tr.text(msg("Free")) : std::to_string(product.stars) + " ⭐";
         if (product.can_renew)
-            price = update.tr.text(say("{amount} every 30 days"), {{"amount", price}});
+            price = update.tr.text(msg("{amount} every 30 days"), {{"amount", price}});
         out.push_back({.course_id = product.course_id,
             .html = title_html(product.title) + " · " + price + format_seats_left(update, product.seats_left),
             .label = "🛒 " + truncate_text(product.title, 36) + " · " + price,
@@ -112,9 +113,9 @@ async::task<void> add_buy_with_stars_button(
     const bool is_unlinked = !update.account && ctx.has_mini_app; // the Mini App makes the account
     if (!is_unlinked && (!update.account || !lesson.leads_to_shop()))
         co_return;
-    const lesson_ref wanted{lesson.course_id, lesson.module_id, lesson.lesson.id};
+    const lesson_ref target_lesson{lesson.course_id, lesson.module_id, lesson.lesson.id};
     const auto offer =
-        co_await ctx.db.read_once([&](db::transaction& tx) { return find_star_offer(tx, wanted); });
+        co_await ctx.db.read_once([&](db::transaction& tx) { return find_star_offer(tx, target_lesson); });
     if (!offer)
         co_return;
     const auto stars = std::to_string(offer->stars);
@@ -127,19 +128,19 @@ async::task<void> add_buy_with_stars_button(
     if (offer->can_renew && !opens_page)
         card.rows.insert(card.rows.begin(),
             std::vector<button>{callback_button(
-                update.tr.text(say("One month for {price}"), {{"price", stars + " ⭐"}}), data)});
-    const auto buy_it = opens_page ? mini_app_button(ctx, "/shop/" + base::to_string(offer->product_id),
-                                         label, update.update.is_group)
-                                   : callback_button(label, offer->can_renew ? data + "_renews" : data);
-    card.rows.insert(card.rows.begin(), std::vector<button>{buy_it});
+                update.tr.text(msg("One month for {price}"), {{"price", stars + " ⭐"}}), data)});
+    const auto buy_button = opens_page ? mini_app_button(ctx, "/shop/" + base::to_string(offer->product_id),
+                                             label, update.update.is_group)
+                                       : callback_button(label, offer->can_renew ? data + "_renews" : data);
+    card.rows.insert(card.rows.begin(), std::vector<button>{buy_button});
 }
 
 // After a crash before the response is stored, the order is requested again with the same idempotency key.
 async::task<response> handle_buy_button(bot_context& ctx, const update_context& update)
 {
-    const callback_args pressed(update.update.data);
-    const auto product_id = pressed.uuid_at(1);
-    const auto stars = pressed.number_at(2);
+    const callback_args args(update.update.data);
+    const auto product_id = args.uuid_at(1);
+    const auto stars = args.number_at(2);
     if (!update.account)
         co_return co_await show_link_options(ctx, update);
     if (!product_id)
@@ -152,7 +153,7 @@ async::task<response> handle_buy_button(bot_context& ctx, const update_context& 
     const bool renews = update.update.data.ends_with("_renews");
     if (renews)
         call.body.update({{"renews", true}, {"term", "month"}});
-    if (const std::string version(pressed.string_at(3));
+    if (const std::string version(args.string_at(3));
         !version.empty() && version != "renews") // older buttons have none
         call.body["terms_version"] = version;
     call.actor_id = update.account->user_id;

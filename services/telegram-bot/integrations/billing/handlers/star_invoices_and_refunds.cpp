@@ -48,8 +48,8 @@ std::string invoice_description(
         return truncate_text(name, max_invoice_description);
     const texts::localizer tr(ctx.texts, {order->language.empty() ? "en" : order->language, "UTC"});
     const auto facts =
-        tr.text(texts::say("Order #{number}"), {{"number", std::to_string(order->number)}}) + ". " +
-        tr.text(texts::say("Seller: {seller}"), {{"seller", truncate_text(order->seller, 80)}});
+        tr.text(texts::msg("Order #{number}"), {{"number", std::to_string(order->number)}}) + ". " +
+        tr.text(texts::msg("Seller: {seller}"), {{"seller", truncate_text(order->seller, 80)}});
     return count_characters(name) > max_invoice_title ? truncate_text(name, 120) + ". " + facts : facts;
 }
 
@@ -88,22 +88,22 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
         log::warning("could not fetch bot payments", {{"bot", bot}, {"error", page.error().reason}});
         co_return false;
     }
-    const auto& all = *page;
-    std::vector<listed_transaction> found;
-    for (const auto& one : all)
-        if (auto l = parse_transaction(bot, one))
-            found.push_back(std::move(*l));
-    const auto count = static_cast<int>(all.size());
+    const auto& entries = *page;
+    std::vector<listed_transaction> transactions;
+    for (const auto& entry : entries)
+        if (auto l = parse_transaction(bot, entry))
+            transactions.push_back(std::move(*l));
+    const auto count = static_cast<int>(entries.size());
     co_return co_await ctx.db.transact([&](db::transaction& tx) {
         if (count > 0 && !advance_payments_cursor(tx, bot, *from, *from + count))
             return false;
         if (count < transactions_per_page)
             record_payments_read(tx, bot, requested_at);
-        for (const auto& listed : found)
-            if (listed.is_returned)
-                record_star_refund(tx, listed.payment.charge_id);
+        for (const auto& transaction : transactions)
+            if (transaction.is_returned)
+                record_star_refund(tx, transaction.payment.charge_id);
             else
-                add_star_payment(tx, listed.payment);
+                add_star_payment(tx, transaction.payment);
         return count == transactions_per_page;
     });
 }
@@ -113,9 +113,9 @@ async::task<bool> reconcile_payments_page(bot_context& ctx, telegram_client& tel
 async::task<events::verdict> on_stars_invoice_requested::operator()(
     const events::stars_invoice_requested& event, events::message_context&) const
 {
-    const bool is_there =
+    const bool invoice_exists =
         co_await ctx.db.read_once([&](db::transaction& tx) { return has_invoice(tx, event.payment_id); });
-    if (is_there)
+    if (invoice_exists)
         co_return events::verdict::ack();
     star_invoice out{event.payment_id, event.bot, "", ""};
     if (!has_bot(ctx, event.bot))
@@ -131,8 +131,8 @@ async::task<events::verdict> on_stars_invoice_requested::operator()(
         if (event.is_subscription.value_or(false))
             parameters["subscription_period"] = subscription_period.count();
         const auto api_result = co_await telegram.call(event.bot, "createInvoiceLink", parameters.dump());
-        if (const auto again = retry_if_transient(api_result))
-            co_return *again;
+        if (const auto retry = retry_if_transient(api_result))
+            co_return *retry;
         if (api_result->ok)
             out.link = json::parse(api_result->body).at("result").get<std::string>();
         else
@@ -145,21 +145,22 @@ async::task<events::verdict> on_stars_invoice_requested::operator()(
 async::task<events::verdict> on_stars_refund_requested::operator()(
     const events::stars_refund_requested& event, events::message_context&) const
 {
-    const auto known = co_await ctx.db.read_once(
+    const auto stored_payment = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return find_refundable_payment(tx, event.charge_id); });
-    if (!known)
+    if (!stored_payment)
         co_return events::verdict::dead_letter("charge_id: no configured bot received this payment");
-    if (known->is_returned || known->answered_request == event.request_id)
+    if (stored_payment->is_returned || stored_payment->answered_request == event.request_id)
         co_return events::verdict::ack();
     std::string refusal;
-    if (!has_bot(ctx, known->bot))
-        refusal = "bot '" + known->bot + "' is no longer configured";
+    if (!has_bot(ctx, stored_payment->bot))
+        refusal = "bot '" + stored_payment->bot + "' is no longer configured";
     else {
         const json parameters{
-            {"user_id", known->telegram_id}, {"telegram_payment_charge_id", event.charge_id}};
-        const auto api_result = co_await telegram.call(known->bot, "refundStarPayment", parameters.dump());
-        if (const auto again = retry_if_transient(api_result))
-            co_return *again;
+            {"user_id", stored_payment->telegram_id}, {"telegram_payment_charge_id", event.charge_id}};
+        const auto api_result =
+            co_await telegram.call(stored_payment->bot, "refundStarPayment", parameters.dump());
+        if (const auto retry = retry_if_transient(api_result))
+            co_return *retry;
         if (!api_result->ok && api_result->description.find("CHARGE_ALREADY_REFUNDED") == std::string::npos)
             refusal = api_result->description;
     }
@@ -176,21 +177,22 @@ async::task<events::verdict> on_stars_refund_requested::operator()(
 async::task<events::verdict> on_stars_cancellation_requested::operator()(
     const events::stars_cancellation_requested& event, events::message_context&) const
 {
-    const auto known = co_await ctx.db.read_once(
+    const auto stored_payment = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return find_refundable_payment(tx, event.charge_id); });
-    if (!known)
+    if (!stored_payment)
         co_return events::verdict::dead_letter("charge_id: no configured bot received this payment");
-    if (known->is_renewal_stopped ||
-        !has_bot(ctx, known->bot)) // billing asks again, and the bot may be back by then
+    if (stored_payment->is_renewal_stopped ||
+        !has_bot(ctx, stored_payment->bot)) // billing asks again, and the bot may be back by then
         co_return events::verdict::ack();
-    const json parameters{{"user_id", known->telegram_id}, {"telegram_payment_charge_id", event.charge_id},
-        {"is_canceled", true}};
-    const auto api_result = co_await telegram.call(known->bot, "editUserStarSubscription", parameters.dump());
-    if (const auto again = retry_if_transient(api_result))
-        co_return *again;
+    const json parameters{{"user_id", stored_payment->telegram_id},
+        {"telegram_payment_charge_id", event.charge_id}, {"is_canceled", true}};
+    const auto api_result =
+        co_await telegram.call(stored_payment->bot, "editUserStarSubscription", parameters.dump());
+    if (const auto retry = retry_if_transient(api_result))
+        co_return *retry;
     if (!api_result->ok)
         log::warning("Telegram did not cancel a subscription",
-            {{"bot", known->bot}, {"error", api_result->description}});
+            {{"bot", stored_payment->bot}, {"error", api_result->description}});
     co_await ctx.db.transact([&](db::transaction& tx) { record_renewal_stopped(tx, event.charge_id); });
     co_return events::verdict::ack();
 }

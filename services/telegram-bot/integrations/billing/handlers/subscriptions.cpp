@@ -14,7 +14,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 constexpr std::size_t max_listed_subscriptions = 10; // a message has 4,096 characters; the site lists all
 
@@ -27,52 +27,52 @@ std::string subscription_status_html(const update_context& update, const buyer_s
 {
     const auto amount = base::format_money(subscription.amount, update.tr.language());
     if (subscription.is_on_hold)
-        return translate_html(update.tr, say("Renewal is on hold."));
+        return translate_html(update.tr, msg("Renewal is on hold."));
     if (subscription.grace_ends_at)
         return translate_html(update.tr,
-            say("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
+            msg("Your payment of {amount} did not go through. Pay by {when} to keep your access."),
             {{"amount", amount}, {"when", update.tr.format_event_time(*subscription.grace_ends_at)}});
-    return translate_html(update.tr, say("Next payment: {amount} on {day}."),
+    return translate_html(update.tr, msg("Next payment: {amount} on {day}."),
         {{"amount", amount}, {"day", update.tr.format_day(subscription.renews_at)}});
 }
 
 message subscriptions_message(
-    const bot_context& ctx, const update_context& update, std::vector<buyer_subscription> all)
+    const bot_context& ctx, const update_context& update, std::vector<buyer_subscription> subscriptions)
 {
-    message out{bold_title_html(update.tr.text(say("Subscriptions")))};
-    if (all.empty())
-        out.html += "\n" + translate_html(update.tr, say("You have no active subscriptions."));
-    all.resize(std::min(all.size(), max_listed_subscriptions));
-    for (const auto& subscription : all) {
+    message out{bold_title_html(update.tr.text(msg("Subscriptions")))};
+    if (subscriptions.empty())
+        out.html += "\n" + translate_html(update.tr, msg("You have no active subscriptions."));
+    subscriptions.resize(std::min(subscriptions.size(), max_listed_subscriptions));
+    for (const auto& subscription : subscriptions) {
         const auto title = truncate_text(subscription.title, 30);
         out.html += "\n\n" + bold_title_html(truncate_text(subscription.title, 100)) + "\n" +
                     subscription_status_html(update, subscription);
         if (subscription.unpaid_order_id && !ctx.site.empty())
             out.rows.push_back(
                 {site_page_button(ctx, "/purchases/" + base::to_string(*subscription.unpaid_order_id),
-                    update.tr.text(say("Pay now")) + " · " + title)});
-        out.rows.push_back({callback_button(update.tr.text(say("Cancel “{title}”"), {{"title", title}}),
+                    update.tr.text(msg("Pay now")) + " · " + title)});
+        out.rows.push_back({callback_button(update.tr.text(msg("Cancel “{title}”"), {{"title", title}}),
             cancellation_data(subscription.subscription_id))});
     }
     if (!ctx.site.empty())
-        out.rows.push_back({site_page_button(ctx, "/purchases", update.tr.text(say("All purchases")))});
+        out.rows.push_back({site_page_button(ctx, "/purchases", update.tr.text(msg("All purchases")))});
     out.rows.push_back({home_button(update)});
     return out;
 }
 
 message cancellation_question(const update_context& update, const buyer_subscription& subscription)
 {
-    message out{translate_html(update.tr, say("Cancel your subscription to “{title}”?"),
+    message out{translate_html(update.tr, msg("Cancel your subscription to “{title}”?"),
         {{"title", truncate_text(subscription.title, 100)}})};
     if (!subscription.is_blocked)
         out.html += "\n" + (subscription.paid_until > update.tr.now()
                                    ? translate_html(update.tr,
-                                         say("If you cancel, you keep your access until {ends}."),
+                                         msg("If you cancel, you keep your access until {ends}."),
                                          {{"ends", update.tr.format_last_day(*subscription.paid_until)}})
-                                   : translate_html(update.tr, say("If you cancel, your access ends now.")));
-    out.rows.push_back({callback_button(update.tr.text(say("Cancel subscription")),
+                                   : translate_html(update.tr, msg("If you cancel, your access ends now.")));
+    out.rows.push_back({callback_button(update.tr.text(msg("Cancel subscription")),
         cancellation_data(subscription.subscription_id) + "_yes")});
-    out.rows.push_back({callback_button(update.tr.text(say("Keep subscription")), "renewal")});
+    out.rows.push_back({callback_button(update.tr.text(msg("Keep subscription")), "renewal")});
     return out;
 }
 
@@ -85,25 +85,25 @@ async::task<response> show_subscriptions(bot_context& ctx, const update_context&
         co_return private_chat_only_reply(update);
     if (!update.account)
         co_return co_await show_link_options(ctx, update);
-    const auto all = co_await ctx.db.read_once(
+    const auto subscriptions = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return read_buyer_subscriptions(tx, update.account->user_id); });
-    const callback_args pressed(update.update.data);
-    const auto chosen = std::ranges::find(
-        all, pressed.uuid_at(1).value_or(base::uuid{}), &buyer_subscription::subscription_id);
-    if (chosen == all.end())
-        co_return response::edit_or_send(update, subscriptions_message(ctx, update, all));
-    if (pressed.string_at(2) != "yes")
-        co_return response::edit_or_send(update, cancellation_question(update, *chosen));
+    const callback_args args(update.update.data);
+    const auto selected = std::ranges::find(
+        subscriptions, args.uuid_at(1).value_or(base::uuid{}), &buyer_subscription::subscription_id);
+    if (selected == subscriptions.end())
+        co_return response::edit_or_send(update, subscriptions_message(ctx, update, subscriptions));
+    if (args.string_at(2) != "yes")
+        co_return response::edit_or_send(update, cancellation_question(update, *selected));
 
     gateway_call call;
     call.method = "DELETE";
-    call.path = "/v1/me/subscriptions/" + base::to_string(chosen->subscription_id);
+    call.path = "/v1/me/subscriptions/" + base::to_string(selected->subscription_id);
     call.actor_id = update.account->user_id;
     const auto api_response = co_await ctx.gateway.call(std::move(call));
     message out{translate_html(update.tr, api_response.is_ok()
-                                              ? say("Subscription cancelled")
-                                              : say("Something went wrong. Try again in a minute."))};
-    out.rows.push_back({callback_button("← " + update.tr.text(say("Subscriptions")), "renewal")});
+                                              ? msg("Subscription cancelled")
+                                              : msg("Something went wrong. Try again in a minute."))};
+    out.rows.push_back({callback_button("← " + update.tr.text(msg("Subscriptions")), "renewal")});
     co_return response::edit_or_send(update, std::move(out));
 }
 
@@ -117,7 +117,7 @@ void add_cancel_subscription_button(
         return;
     if (const auto id = base::parse_uuid(deduplication_key.substr(prefix.size(), end - prefix.size())))
         message.rows.push_back(
-            {callback_button(tr.text(say("Cancel subscription")), cancellation_data(*id))});
+            {callback_button(tr.text(msg("Cancel subscription")), cancellation_data(*id))});
 }
 
 } // namespace coursegate::telegram_bot

@@ -10,7 +10,7 @@ namespace {
 // A buyer who has not linked Telegram may pay from any Telegram account that is not linked to another person.
 constexpr db::statement select_payable{"telegram.select_payable", R"(
     select coalesce(payer.locale, '') as language, o.state, coalesce(o.stars, 0) as stars,
-      coalesce(payer.user_id = o.user_id, buyer.telegram_id is null) as is_theirs
+      coalesce(payer.user_id = o.user_id, buyer.telegram_id is null) as belongs_to_payer
     from (values ($1::uuid, $2::bigint)) as q (payment_id, telegram_id)
     left join accounts.v_students payer on payer.telegram_id = q.telegram_id
     left join billing.v_payable_orders o on o.payment_id = q.payment_id
@@ -52,7 +52,7 @@ payable_order find_payable_order(db::transaction& tx, const base::uuid& payment_
 {
     const auto r = tx.exec(select_payable, payment_id, telegram_id)[0];
     return {db::get<std::string>(r, "language"), db::get_optional<payable_state>(r, "state"),
-        db::get<std::int64_t>(r, "stars"), db::get<bool>(r, "is_theirs")};
+        db::get<std::int64_t>(r, "stars"), db::get<bool>(r, "belongs_to_payer")};
 }
 
 std::optional<star_offer> find_star_offer(db::transaction& tx, const lesson_ref& lesson)
@@ -101,9 +101,9 @@ void record_renewal_stopped(db::transaction& tx, const std::string& charge_id)
     tx.exec(update_renewal_stopped, charge_id);
 }
 
-void record_payments_read(db::transaction& tx, const std::string& bot, base::time_point at)
+void record_payments_read(db::transaction& tx, const std::string& bot, base::time_point read_at)
 {
-    tx.exec(update_read_at, bot, at);
+    tx.exec(update_read_at, bot, read_at);
 }
 
 std::optional<int> load_payments_cursor(db::transaction& tx, const std::string& bot)

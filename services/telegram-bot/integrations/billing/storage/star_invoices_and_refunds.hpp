@@ -28,7 +28,7 @@ struct payable_order
     std::string language;                 // the payer's; empty: the payer is unknown
     std::optional<payable_state> state{}; // nullopt: there is no such order
     std::int64_t stars = 0;
-    bool is_theirs = false; // no other person is known to have placed the order
+    bool belongs_to_payer = false; // no other person is known to have placed the order
 };
 payable_order find_payable_order(db::transaction& tx, const base::uuid& payment_id, std::int64_t telegram_id);
 
@@ -79,7 +79,7 @@ std::optional<int> load_payments_cursor(db::transaction& tx, const std::string& 
 // Advances the cursor. False: another instance has advanced it meanwhile, so the caller must not store what
 // it read.
 bool advance_payments_cursor(db::transaction& tx, const std::string& bot, int from, int to);
-// The list has no transaction that is older than `at` and that we have not stored.
-void record_payments_read(db::transaction& tx, const std::string& bot, base::time_point at);
+// The list has no transaction that is older than `read_at` and that we have not stored.
+void record_payments_read(db::transaction& tx, const std::string& bot, base::time_point read_at);
 
 } // namespace coursegate::telegram_bot

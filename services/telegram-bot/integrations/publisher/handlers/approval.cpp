@@ -14,7 +14,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
-using texts::say;
+using texts::msg;
 
 // API: Post.state.
 BOOST_DEFINE_ENUM_CLASS(post_state, draft, approved, held, done, cancelled)
@@ -44,9 +44,9 @@ struct post_preview
     bool is_published() const { return fetched.body.value("is_published", false); }
     std::string version_tag() const
     {
-        const auto shown = fetched.body.at("revision").dump() + "/" + string_field("facts_digest") + "/" +
-                           string_field("hold_reason");
-        return base::to_hex(base::sha256(shown)).substr(0, 16);
+        const auto version_source = fetched.body.at("revision").dump() + "/" + string_field("facts_digest") +
+                                    "/" + string_field("hold_reason");
+        return base::to_hex(base::sha256(version_source)).substr(0, 16);
     }
     std::string button_data(const std::string& word) const
     {
@@ -70,10 +70,10 @@ async::task<gateway_response> call_post_api(
 }
 
 async::task<post_preview> fetch_post_preview(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
     post_preview out;
-    out.id = pressed.uuid_at(2).value_or(base::uuid{});
+    out.id = args.uuid_at(2).value_or(base::uuid{});
     const auto path = "/v1/posts/" + base::to_string(out.id) + "/preview?lang=" + update.tr.language();
     out.fetched = co_await call_post_api(ctx, update, path, nullptr);
     co_return out;
@@ -82,10 +82,10 @@ async::task<post_preview> fetch_post_preview(
 std::vector<button> post_navigation_buttons(
     const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
-    std::vector<button> out{callback_button(update.tr.text(say("Posts awaiting approval")), "staff_posts")};
+    std::vector<button> out{callback_button(update.tr.text(msg("Posts awaiting approval")), "staff_posts")};
     if (!ctx.site.empty())
         out.push_back(url_button(
-            update.tr.text(say("View post")), ctx.site + "/admin/posts/" + base::to_string(preview.id)));
+            update.tr.text(msg("View post")), ctx.site + "/admin/posts/" + base::to_string(preview.id)));
     return out;
 }
 
@@ -103,16 +103,16 @@ message already_decided_message(
         return gateway_error_message(update.tr, preview.fetched.error_code());
     return post_status_message(ctx, update, preview,
         translate_html(update.tr, preview.state() == post_state::cancelled
-                                      ? say("The post is cancelled.")
-                                      : say("The post is already approved.")));
+                                      ? msg("The post is cancelled.")
+                                      : msg("The post is already approved.")));
 }
 
 std::string format_publish_time(const update_context& update, const post_preview& preview)
 {
-    const auto at = base::parse_iso8601(preview.string_field("send_at")).value();
-    return at <= update.tr.now() ? translate_html(update.tr, say("Publish time: now"))
-                                 : translate_html(update.tr, say("Publish time: {when}"),
-                                       {{"when", update.tr.format_event_time(at)}});
+    const auto send_at = base::parse_iso8601(preview.string_field("send_at")).value();
+    return send_at <= update.tr.now() ? translate_html(update.tr, msg("Publish time: now"))
+                                      : translate_html(update.tr, msg("Publish time: {when}"),
+                                            {{"when", update.tr.format_event_time(send_at)}});
 }
 
 // The post's channels, time and warnings, and the buttons.
@@ -125,31 +125,31 @@ message approval_prompt(const bot_context& ctx, const update_context& update, co
         channels += (channels.empty() ? "" : ", ") + truncate_text(channel.get<std::string>(), 40);
     auto text =
         format_publish_time(update, preview) + "\n" +
-        translate_html(tr, say("Channels: {channels}"), {{"channels", channels.empty() ? "—" : channels}});
+        translate_html(tr, msg("Channels: {channels}"), {{"channels", channels.empty() ? "—" : channels}});
     if (texts.size() > 1)
-        text += "\n" + translate_html(tr, say("Each channel gets one of the two variants."));
+        text += "\n" + translate_html(tr, msg("Each channel gets one of the two variants."));
     bool has_errors = texts.empty() || channels.empty(), has_marks = false;
-    for (int ordinal = 0; const auto& one : texts) {
-        const auto which = texts.size() > 1 ? "(" + std::to_string(++ordinal) + ") " : std::string();
-        for (const auto& error : one.at("errors"))
-            findings += "\n⛔ " + which + escape_truncated(error.get<std::string>(), 300);
-        for (const auto& mark : one.at("warnings"))
-            findings += "\n⚠️ " + which + escape_truncated(mark.get<std::string>(), 300);
-        has_errors = has_errors || !one.at("errors").empty();
-        has_marks = has_marks || !one.at("warnings").empty();
+    for (int ordinal = 0; const auto& variant : texts) {
+        const auto number_prefix = texts.size() > 1 ? "(" + std::to_string(++ordinal) + ") " : std::string();
+        for (const auto& error : variant.at("errors"))
+            findings += "\n⛔ " + number_prefix + escape_truncated(error.get<std::string>(), 300);
+        for (const auto& mark : variant.at("warnings"))
+            findings += "\n⚠️ " + number_prefix + escape_truncated(mark.get<std::string>(), 300);
+        has_errors = has_errors || !variant.at("errors").empty();
+        has_marks = has_marks || !variant.at("warnings").empty();
     }
     if (texts.empty())
-        text = translate_html(tr, say("The promoted item has ended or is no longer on sale."));
+        text = translate_html(tr, msg("The promoted item has ended or is no longer on sale."));
     else if (preview.string_field("hold_reason") == "facts_changed")
         text +=
-            "\n" + translate_html(tr, say("The price, time or venue has changed since the last approval."));
+            "\n" + translate_html(tr, msg("The price, time or venue has changed since the last approval."));
     auto out = post_status_message(ctx, update, preview, text + (findings.empty() ? "" : "\n" + findings));
     std::vector<button> choice{
-        callback_button(tr.text(say("Do not approve")), preview.button_data("postno"))};
+        callback_button(tr.text(msg("Do not approve")), preview.button_data("postno"))};
     // Warnings that do not fit into the message cannot be confirmed here.
     if (!has_errors && count_characters(out.html) <= max_message_length)
         choice.insert(choice.begin(),
-            callback_button("✅ " + tr.text(has_marks ? say("Confirm and approve") : say("Approve")),
+            callback_button("✅ " + tr.text(has_marks ? msg("Confirm and approve") : msg("Approve")),
                 preview.button_data("postyes")));
     out.rows.insert(out.rows.begin(), std::move(choice));
     return out;
@@ -159,8 +159,8 @@ message approval_prompt(const bot_context& ctx, const update_context& update, co
 void add_post_preview(
     response& out, const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
-    for (const auto& one : preview.fetched.body.at("texts")) {
-        message reply{one.at("html").get<std::string>()};
+    for (const auto& variant : preview.fetched.body.at("texts")) {
+        message reply{variant.at("html").get<std::string>()};
         if (const auto label = preview.string_field("button"); !label.empty())
             reply.rows.push_back({url_button(label, preview.string_field("link"))});
         reply.preview_url = preview.string_field("poster_url");
@@ -174,7 +174,7 @@ response partly_published_reply(
     const bot_context& ctx, const update_context& update, const post_preview& preview)
 {
     const auto text = translate_html(update.tr,
-        say("The post is already published in some channels. On the post page, you can skip the rest "
+        msg("The post is already published in some channels. On the post page, you can skip the rest "
             "or unpublish it everywhere."));
     return response::edit_or_send(update, post_status_message(ctx, update, preview, text));
 }
@@ -186,7 +186,7 @@ response post_changed_reply(const bot_context& ctx, const update_context& update
         return response::edit_or_send(update, already_decided_message(ctx, update, preview));
     auto out = response::edit_or_send(
         update, {translate_html(update.tr,
-                    say("The post has changed, so no action was taken. Here is the latest version."))});
+                    msg("The post has changed, so no action was taken. Here is the latest version."))});
     add_post_preview(out, ctx, update, preview);
     return out;
 }
@@ -194,10 +194,10 @@ response post_changed_reply(const bot_context& ctx, const update_context& update
 // The post's id, if the fact is publisher's "post_waits/<id>/…".
 std::optional<base::uuid> parse_pending_post_id(std::string_view deduplication_key)
 {
-    constexpr std::string_view before = "post_waits/";
-    if (!deduplication_key.starts_with(before))
+    constexpr std::string_view prefix = "post_waits/";
+    if (!deduplication_key.starts_with(prefix))
         return std::nullopt;
-    const auto id = base::parse_uuid(deduplication_key.substr(before.size(), 36));
+    const auto id = base::parse_uuid(deduplication_key.substr(prefix.size(), 36));
     return id ? std::optional(*id) : std::nullopt;
 }
 
@@ -215,7 +215,7 @@ async::task<void> add_pending_posts_button(bot_context& ctx, const update_contex
     const auto posts = co_await load_pending_posts(ctx, update);
     if (!posts.empty())
         message.rows.push_back({callback_button(
-            "📰 " + tr.text(say("Posts awaiting approval")) + " · " + tr.number(std::ssize(posts)),
+            "📰 " + tr.text(msg("Posts awaiting approval")) + " · " + tr.number(std::ssize(posts)),
             "staff_posts")});
 }
 
@@ -224,29 +224,29 @@ void add_show_post_button(const texts::localizer& tr, std::string_view deduplica
     if (const auto post_id = parse_pending_post_id(deduplication_key))
         message.rows.insert(message.rows.begin(),
             std::vector<button>{
-                callback_button(tr.text(say("Preview here")), "staff_post_" + encode_short_uuid(*post_id))});
+                callback_button(tr.text(msg("Preview here")), "staff_post_" + encode_short_uuid(*post_id))});
 }
 
 async::task<response> show_pending_posts(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    const auto all = co_await load_pending_posts(ctx, update);
-    const auto here = paginate(all.size(), pressed.number_at(2) + 1);
-    message reply{all.empty() ? translate_html(update.tr, say("No posts are awaiting approval."))
-                              : bold_title_html(update.tr.text(say("Posts awaiting approval")))};
-    for (auto i = here.from; i < here.to; ++i) {
-        const auto name = std::to_string(i + 1) + ". " + all[i].title;
+    const auto posts = co_await load_pending_posts(ctx, update);
+    const auto current_page = paginate(posts.size(), args.number_at(2) + 1);
+    message reply{posts.empty() ? translate_html(update.tr, msg("No posts are awaiting approval."))
+                                : bold_title_html(update.tr.text(msg("Posts awaiting approval")))};
+    for (auto i = current_page.from; i < current_page.to; ++i) {
+        const auto name = std::to_string(i + 1) + ". " + posts[i].title;
         reply.html +=
-            "\n" + title_html(name) + " · " + escape_html(update.tr.format_event_time(all[i].send_at));
-        reply.rows.push_back({callback_button(name, "staff_post_" + encode_short_uuid(all[i].post_id))});
+            "\n" + title_html(name) + " · " + escape_html(update.tr.format_event_time(posts[i].send_at));
+        reply.rows.push_back({callback_button(name, "staff_post_" + encode_short_uuid(posts[i].post_id))});
     }
-    reply.rows.push_back(pagination_row(update.tr, here, "staff_posts_", std::string(back_to_admin)));
+    reply.rows.push_back(pagination_row(update.tr, current_page, "staff_posts_", std::string(back_to_admin)));
     co_return response::edit_or_send(update, std::move(reply));
 }
 
-async::task<response> show_post(bot_context& ctx, const update_context& update, const callback_args& pressed)
+async::task<response> show_post(bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    const auto preview = co_await fetch_post_preview(ctx, update, pressed);
+    const auto preview = co_await fetch_post_preview(ctx, update, args);
     if (!preview.awaits_approval())
         co_return response(already_decided_message(ctx, update, preview));
     response out;
@@ -255,47 +255,48 @@ async::task<response> show_post(bot_context& ctx, const update_context& update, 
 }
 
 async::task<response> prompt_cancel_post(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    const auto preview = co_await fetch_post_preview(ctx, update, pressed);
-    if (!preview.awaits_approval() || preview.version_tag() != pressed.string_at(3))
+    const auto preview = co_await fetch_post_preview(ctx, update, args);
+    if (!preview.awaits_approval() || preview.version_tag() != args.string_at(3))
         co_return post_changed_reply(ctx, update, preview);
     if (preview.is_published())
         co_return partly_published_reply(ctx, update, preview);
     auto reply = post_status_message(ctx, update, preview,
         translate_html(update.tr,
-            say("The post will not be published without approval. Edit it on the site or cancel it "
+            msg("The post will not be published without approval. Edit it on the site or cancel it "
                 "permanently.")));
     reply.rows.insert(reply.rows.begin(),
-        std::vector{callback_button(update.tr.text(say("Cancel post")), preview.button_data("postend"))});
+        std::vector{callback_button(update.tr.text(msg("Cancel post")), preview.button_data("postend"))});
     co_return response::edit_or_send(update, std::move(reply));
 }
 
 async::task<response> handle_post_decision(
-    bot_context& ctx, const update_context& update, const callback_args& pressed)
+    bot_context& ctx, const update_context& update, const callback_args& args)
 {
-    const auto preview = co_await fetch_post_preview(ctx, update, pressed);
-    if (!preview.awaits_approval() || preview.version_tag() != pressed.string_at(3))
+    const auto preview = co_await fetch_post_preview(ctx, update, args);
+    if (!preview.awaits_approval() || preview.version_tag() != args.string_at(3))
         co_return post_changed_reply(ctx, update, preview);
-    const bool approves = pressed.string_at(1) == "postyes";
-    if (!approves && preview.is_published())
+    const bool is_approval = args.string_at(1) == "postyes";
+    if (!is_approval && preview.is_published())
         co_return partly_published_reply(ctx, update, preview);
     auto body = nlohmann::json::object();
-    if (approves)
+    if (is_approval)
         body = {{"revision", preview.fetched.body.at("revision")},
             {"facts_digest", preview.string_field("facts_digest")}, {"confirms_warnings", true}};
     const auto id = base::to_string(preview.id);
-    const auto path = approves ? "/v1/posts/" + id + "/approve" : "/v1/posts/" + id + "/cancel";
-    const auto done = co_await call_post_api(ctx, update, path, body);
-    if (done.error_code() == "outdated") {
-        const auto now = co_await fetch_post_preview(ctx, update, pressed);
+    const auto path = is_approval ? "/v1/posts/" + id + "/approve" : "/v1/posts/" + id + "/cancel";
+    const auto api_response = co_await call_post_api(ctx, update, path, body);
+    if (api_response.error_code() == "outdated") {
+        const auto now = co_await fetch_post_preview(ctx, update, args);
         co_return post_changed_reply(ctx, update, now);
     }
     const auto sentence =
-        !done.is_ok() ? translate_html(update.tr, say("Something went wrong. See the post page for details."))
-        : approves    ? "✅ " + translate_html(update.tr, say("The post is approved.")) + "\n" +
-                         format_publish_time(update, preview)
-                   : translate_html(update.tr, say("The post is cancelled."));
+        !api_response.is_ok()
+            ? translate_html(update.tr, msg("Something went wrong. See the post page for details."))
+        : is_approval ? "✅ " + translate_html(update.tr, msg("The post is approved.")) + "\n" +
+                            format_publish_time(update, preview)
+                      : translate_html(update.tr, msg("The post is cancelled."));
     co_return response::edit_or_send(update, post_status_message(ctx, update, preview, sentence));
 }
 

@@ -12,12 +12,12 @@
 namespace coursegate::telegram_bot {
 
 async::task<response> show_pending_posts(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
-async::task<response> show_post(bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
+async::task<response> show_post(bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> prompt_cancel_post(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> handle_post_decision(
-    bot_context& ctx, const update_context& update, const callback_args& pressed);
+    bot_context& ctx, const update_context& update, const callback_args& args);
 
 // For the first screen of /admin, if any post waits.
 async::task<void> add_pending_posts_button(bot_context& ctx, const update_context& update, message& message);

@@ -33,10 +33,10 @@ post_call_result parse_post_response(const post_call& call, const base::result<t
         return {
             http::is_definitely_unsent(api_result.error()) ? "later" : "unknown", api_result.error().detail};
     const auto& text = api_result->description;
-    const auto has = [&](std::string_view part) { return text.find(part) != std::string::npos; };
+    const auto contains = [&](std::string_view part) { return text.find(part) != std::string::npos; };
     if (api_result->ok && call.method == "forwardMessage")
         return {is_copy_of(call, nlohmann::json::parse(api_result->body)) ? "done" : "other"};
-    if (api_result->ok || has("message is not modified"))
+    if (api_result->ok || contains("message is not modified"))
         return {"done", "", api_result->message_id};
     if (api_result->status == 429)
         return {"later", text, 0, api_result->retry_after.count()};
@@ -44,7 +44,8 @@ post_call_result parse_post_response(const post_call& call, const base::result<t
         return {"later", text};
     if (api_result->status >= 500) // a search costs little, so no failure of the server counts as "not sent"
         return {call.method == "sendMessage" ? "unknown" : "later", text};
-    const bool is_absent = (has("message to ") && has(" not found")) || has("MESSAGE_ID_INVALID");
+    const bool is_absent =
+        (contains("message to ") && contains(" not found")) || contains("MESSAGE_ID_INVALID");
     return {is_absent ? "absent" : "refused", text};
 }
 
@@ -72,9 +73,9 @@ post_sender::post_sender(async::executor ex, db::pool& database, telegram_client
     database.on_commit(posts_topic, loop_.waker());
 }
 
-void post_sender::subscribe(events::subscriptions& to)
+void post_sender::subscribe(events::subscriptions& subscriptions)
 {
-    to.on<events::post_requested>(
+    subscriptions.on<events::post_requested>(
         "telegram-bot.posts", "telegram_bot.on_post_requested", on_post_requested{database_});
 }
 
@@ -93,9 +94,9 @@ async::task<std::chrono::microseconds> post_sender::process_due_calls()
             wait.value_or(max_post_poll_delay), max_post_poll_delay);
     for (const auto& name : bots_) {
         const auto claimed_at = std::chrono::steady_clock::now();
-        const auto taken = co_await database_.transact(
+        const auto calls = co_await database_.transact(
             [&](db::transaction& tx) { return claim_post_calls(tx, name, limits_); });
-        for (const auto& call : taken)
+        for (const auto& call : calls)
             calls_.spawn(
                 "send post", [this, call, claimed_at] { return execute_post_call(call, claimed_at); });
     }

@@ -23,7 +23,7 @@ public:
         const std::vector<bot>& bots, const rate_limits& limits);
 
     // Stores each post_requested. After a crash the event comes again, and a stored revision changes nothing.
-    void subscribe(events::subscriptions& to);
+    void subscribe(events::subscriptions& subscriptions);
 
     std::string_view name() const override { return "posts"; }
     async::task<void> start() override { return loop_.start(); }

@@ -97,9 +97,9 @@ void save_post_request(db::transaction& tx, const events::post_requested& event)
 std::optional<std::chrono::microseconds> time_until_next_post_call(
     db::transaction& tx, const std::vector<std::string>& bots, const rate_limits& limits)
 {
-    const auto found =
+    const auto rows =
         tx.exec(select_post_wait, bots, limits.chat_per_second, static_cast<int>(limits.group_per_minute));
-    const auto wait = db::get_optional<std::int64_t>(found[0], "wait");
+    const auto wait = db::get_optional<std::int64_t>(rows[0], "wait");
     return wait ? std::optional(std::chrono::microseconds(*wait)) : std::nullopt;
 }
 

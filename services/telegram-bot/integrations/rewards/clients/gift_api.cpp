@@ -93,13 +93,14 @@ async::task<fetch_result<std::int64_t>> resolve_channel_id(
     telegram_client& telegram, std::string bot, std::string channel)
 {
     const auto parameters = json{{"chat_id", channel}}.dump();
-    const auto read = +[](const json& chat) {
+    const auto parse = +[](const json& chat) {
         return chat.at("type") == "channel" ? chat.at("id").get<std::int64_t>() : std::int64_t{0};
     };
-    const auto found = co_await fetch_from_telegram<std::int64_t>(telegram, bot, "getChat", parameters, read);
-    if (found && *found >= 0)
+    const auto chat_id =
+        co_await fetch_from_telegram<std::int64_t>(telegram, bot, "getChat", parameters, parse);
+    if (chat_id && *chat_id >= 0)
         co_return fetch_error{"chat is not a channel", pause_after_failure, true};
-    co_return found;
+    co_return chat_id;
 }
 
 async::task<fetch_result<std::string>> fetch_file_path(
@@ -137,10 +138,10 @@ gift_outcome parse_gift_outcome(const base::result<telegram_response>& api_resul
         return {kind::later, "", text, api_result->retry_after};
     if (api_result->is_token_rejected())
         return {kind::later, "", text, pause_after_refused_token};
-    const auto* const known = std::ranges::find_if(
+    const auto* const known_rejection = std::ranges::find_if(
         gift_rejections, [&](const gift_rejection& r) { return text.find(r.pattern) != std::string::npos; });
-    const std::string reason(
-        known == gift_rejections.end() ? gift_reason::refused_by_telegram : known->reason);
+    const std::string reason(known_rejection == gift_rejections.end() ? gift_reason::refused_by_telegram
+                                                                      : known_rejection->reason);
     return {reason == unknown ? kind::unknown : kind::refused, reason, text};
 }
 

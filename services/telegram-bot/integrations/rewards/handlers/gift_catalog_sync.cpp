@@ -46,16 +46,17 @@ async::task<bool> fetch_sticker(
 async::task<void> fetch_stickers(
     bot_context& ctx, telegram_client& telegram, std::string bot, const std::vector<listed_gift>& gifts)
 {
-    std::vector<sticker_download> all;
-    all.reserve(2 * gifts.size());
+    std::vector<sticker_download> downloads;
+    downloads.reserve(2 * gifts.size());
     for (const auto& g : gifts)
-        all.push_back({g.id, "thumbnail", g.thumbnail_file});
+        downloads.push_back({g.id, "thumbnail", g.thumbnail_file});
     for (const auto& g : gifts)
-        all.push_back({g.id, "animation", g.animation_file});
-    const auto known = co_await ctx.db.read_once([](db::transaction& tx) { return known_stickers(tx); });
+        downloads.push_back({g.id, "animation", g.animation_file});
+    const auto stored_stickers =
+        co_await ctx.db.read_once([](db::transaction& tx) { return known_stickers(tx); });
     const auto end = std::chrono::steady_clock::now() + sticker_time_budget;
-    for (const auto& download : all) {
-        if (download.file_id.empty() || known.contains({download.gift_id, download.kind}) ||
+    for (const auto& download : downloads) {
+        if (download.file_id.empty() || stored_stickers.contains({download.gift_id, download.kind}) ||
             std::chrono::steady_clock::now() > end)
             continue;
         const bool is_decided = co_await fetch_sticker(ctx, telegram, bot, download);
@@ -69,20 +70,20 @@ async::task<void> fetch_stickers(
 
 async::task<void> refresh_gift_catalog(bot_context& ctx, telegram_client& telegram, std::string bot)
 {
-    gift_catalog read;
+    gift_catalog catalog;
     auto gifts = co_await fetch_available_gifts(telegram, bot);
     const auto balance = co_await fetch_star_balance(telegram, bot);
     if (gifts)
-        read.gifts = std::move(*gifts);
+        catalog.gifts = std::move(*gifts);
     else
         log::warning("could not fetch gift catalog", {{"bot", bot}, {"error", gifts.error().reason}});
     if (balance)
-        read.balance = *balance;
+        catalog.balance = *balance;
     else
         log::warning("could not fetch bot balance", {{"bot", bot}, {"error", balance.error().reason}});
-    co_await ctx.db.transact([&](db::transaction& tx) { save_gift_catalog(tx, bot, read); });
-    if (read.gifts)
-        co_await fetch_stickers(ctx, telegram, bot, *read.gifts);
+    co_await ctx.db.transact([&](db::transaction& tx) { save_gift_catalog(tx, bot, catalog); });
+    if (catalog.gifts)
+        co_await fetch_stickers(ctx, telegram, bot, *catalog.gifts);
 }
 
 async::task<void> refresh_gift_catalogs(bot_context& ctx, telegram_client& telegram)

@@ -44,14 +44,14 @@ std::vector<std::string> bot_names(const bot_context& ctx)
 // Reads the bot's transactions to their end and settles calls by them. Returns why it could not.
 async::task<std::optional<fetch_error>> reconcile_gifts(const gift_context& ctx, std::string bot)
 {
-    const auto open = [&](db::transaction& tx) {
+    const auto open_cursor = [&](db::transaction& tx) {
         return open_gift_cursor(tx, bot, ctx.telegram.bot_id(bot));
     };
     while (true) {
-        const auto from = co_await ctx.bot_ctx.db.transact(open);
+        const auto from = co_await ctx.bot_ctx.db.transact(open_cursor);
         if (!from)
             co_return fetch_error{"bot ID has not been fetched from Telegram yet"};
-        const auto began = std::chrono::steady_clock::now();
+        const auto started_at = std::chrono::steady_clock::now();
         const auto page = co_await fetch_star_transactions(ctx.telegram, bot, from->transactions_offset);
         if (!page)
             co_return page.error();
@@ -63,7 +63,7 @@ async::task<std::optional<fetch_error>> reconcile_gifts(const gift_context& ctx,
         const bool is_at_end = co_await ctx.bot_ctx.db.transact([&](db::transaction& tx) {
             if (!match_gift_transactions(tx, *from, count, paid) || count == transactions_per_page)
                 return false;
-            mark_missing_gifts_unpaid(tx, from->bot_id, began);
+            mark_missing_gifts_unpaid(tx, from->bot_id, started_at);
             return true;
         });
         if (is_at_end)
@@ -73,10 +73,10 @@ async::task<std::optional<fetch_error>> reconcile_gifts(const gift_context& ctx,
 
 async::task<void> reconcile_unconfirmed_gifts(const gift_context& ctx, std::chrono::seconds within)
 {
-    const auto awaiting = co_await ctx.bot_ctx.db.read_once(
+    const auto unconfirmed_bots = co_await ctx.bot_ctx.db.read_once(
         [&](db::transaction& tx) { return bots_with_unconfirmed_gifts(tx, within); });
     for (const auto& bot : bot_names(ctx.bot_ctx)) {
-        if (std::ranges::find(awaiting, bot) == awaiting.end())
+        if (std::ranges::find(unconfirmed_bots, bot) == unconfirmed_bots.end())
             continue;
         const auto failure = co_await reconcile_gifts(ctx, bot);
         if (failure)
@@ -92,12 +92,12 @@ async::task<std::variant<std::int64_t, gift_outcome>> check_gift_and_resolve_cha
     namespace reason = events::gift_reason;
     auto chat_id = gift.telegram_id;
     if (gift.channel) {
-        const auto found = co_await resolve_channel_id(ctx.telegram, gift.bot, *gift.channel);
-        if (!found && found.error().is_refused)
-            co_return rejected_outcome(reason::not_in_channel, found.error().reason);
-        if (!found)
-            co_return postponed_outcome(found.error());
-        chat_id = *found;
+        const auto channel_id = co_await resolve_channel_id(ctx.telegram, gift.bot, *gift.channel);
+        if (!channel_id && channel_id.error().is_refused)
+            co_return rejected_outcome(reason::not_in_channel, channel_id.error().reason);
+        if (!channel_id)
+            co_return postponed_outcome(channel_id.error());
+        chat_id = *channel_id;
     }
     if (!chat_id)
         co_return rejected_outcome(reason::no_chat_with_bot);

@@ -52,7 +52,7 @@ void save_gift_catalog(db::transaction& tx, const std::string& bot, const gift_c
 {
     const auto gifts = catalog.gifts ? std::optional(gifts_json(*catalog.gifts)) : std::nullopt;
     tx.exec(lock_gift_list, bot);
-    const std::chrono::duration<double> age = std::chrono::steady_clock::now() - catalog.began;
+    const std::chrono::duration<double> age = std::chrono::steady_clock::now() - catalog.started_at;
     if (!tx.exec(upsert_gift_list, bot, gifts, catalog.balance, age.count()).empty())
         outbox::add(tx, "telegram-bot", events::gift_list_changed{bot});
 }

@@ -19,7 +19,7 @@ struct gift_catalog
 {
     std::optional<std::vector<listed_gift>> gifts{}; // nullopt: the read failed
     std::optional<std::int64_t> balance{};           // Stars; likewise
-    std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
+    std::chrono::steady_clock::time_point started_at = std::chrono::steady_clock::now();
 };
 // Stores the reading unless a later one is stored, and publishes gift_list_changed if readers see a change.
 void save_gift_catalog(db::transaction& tx, const std::string& bot, const gift_catalog& catalog);

@@ -114,9 +114,9 @@ constexpr db::statement select_bots_awaiting{"telegram.select_bots_awaiting", R"
 constexpr db::statement update_gifts_not_awaited{"telegram.update_gifts_not_awaited",
     "update gift_calls set chat_id = null where chat_id is not null and settled_at < now() - interval '1 day'"};
 
-void publish_gift_outcomes(db::transaction& tx, const pqxx::result& changed)
+void publish_gift_outcomes(db::transaction& tx, const pqxx::result& changed_rows)
 {
-    for (const auto& purchase_id : db::column<base::uuid>(changed, "purchase_id"))
+    for (const auto& purchase_id : db::column<base::uuid>(changed_rows, "purchase_id"))
         outbox::add(tx, "telegram-bot", events::gift_status_changed{purchase_id});
 }
 
@@ -132,23 +132,24 @@ bool store_gift_outcome(db::transaction& tx, const base::uuid& id, const std::ve
     std::vector<std::string> expected;
     for (const auto state : after)
         expected.emplace_back(base::name_of(state));
-    pqxx::result changed;
+    pqxx::result changed_rows;
     switch (outcome.status) {
     case gift_outcome::kind::later:
         return tx.exec(update_gift_paused, id, expected, detail, outcome.pause.count()).affected_rows() > 0;
     case gift_outcome::kind::unknown:
-        changed = tx.exec(update_gift_unknown, id, expected, detail);
+        changed_rows = tx.exec(update_gift_unknown, id, expected, detail);
         break;
     case gift_outcome::kind::done:
-        changed = tx.exec(update_gift_settled, id, expected, gift_call_state::done, outcome.reason, detail);
+        changed_rows =
+            tx.exec(update_gift_settled, id, expected, gift_call_state::done, outcome.reason, detail);
         break;
     case gift_outcome::kind::refused:
-        changed =
+        changed_rows =
             tx.exec(update_gift_settled, id, expected, gift_call_state::refused, outcome.reason, detail);
         break;
     }
-    publish_gift_outcomes(tx, changed);
-    return !changed.empty();
+    publish_gift_outcomes(tx, changed_rows);
+    return !changed_rows.empty();
 }
 
 } // namespace
@@ -232,9 +233,9 @@ bool match_gift_transactions(
 }
 
 void mark_missing_gifts_unpaid(
-    db::transaction& tx, std::int64_t bot_id, std::chrono::steady_clock::time_point began)
+    db::transaction& tx, std::int64_t bot_id, std::chrono::steady_clock::time_point started_at)
 {
-    const std::chrono::duration<double> age = std::chrono::steady_clock::now() - began;
+    const std::chrono::duration<double> age = std::chrono::steady_clock::now() - started_at;
     publish_gift_outcomes(tx, tx.exec(update_gifts_absent, bot_id, age.count()));
 }
 

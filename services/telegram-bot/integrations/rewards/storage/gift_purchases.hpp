@@ -63,10 +63,10 @@ std::optional<gift_cursor> open_gift_cursor(db::transaction& tx, const std::stri
 // and gift; that call is done. False: another reader has moved the cursor, and nothing is stored.
 bool match_gift_transactions(
     db::transaction& tx, const gift_cursor& from, int count, const std::vector<paid_gift>& paid);
-// Call after the list was read to its end, by a reading that began at `began`. Unknown calls that were 15 minutes
+// Call after the list was read to its end, by a reading that began at `started_at`. Unknown calls that were 15 minutes
 // old by then become not_completed.
 void mark_missing_gifts_unpaid(
-    db::transaction& tx, std::int64_t bot_id, std::chrono::steady_clock::time_point began);
+    db::transaction& tx, std::int64_t bot_id, std::chrono::steady_clock::time_point started_at);
 
 // The bots with an unknown call, or with a call that was settled within `within` and has no transaction yet.
 std::vector<std::string> bots_with_unconfirmed_gifts(db::transaction& tx, std::chrono::seconds within);

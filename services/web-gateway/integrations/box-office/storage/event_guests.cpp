@@ -41,8 +41,8 @@ constexpr db::statement select_account_of_host{
 constexpr db::statement add_guest_course{"accounts.add_guest_course", R"(
     update accounts.users set guest_course_ids = array_remove(guest_course_ids, $2::bigint) || $2::bigint where id = $1)"};
 
-base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, const visitor& who, actor by,
-    const event_guest& guest, std::int64_t course_id)
+base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, const visitor& viewer,
+    actor by, const event_guest& guest, std::int64_t course_id)
 {
     const auto host = tx.exec(select_guest_host, by.name(), course_id);
     const student_scope scope{db::get<bool>(host[0], "everybody"),
@@ -54,7 +54,7 @@ base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, 
     if (!account) {
         new_user params;
         params.email = guest.email;
-        params.locale = who.language;
+        params.locale = viewer.language;
         params.is_code_given = false;
         account = create_user(tx, keys, by, params).user;
     }
@@ -62,7 +62,7 @@ base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, 
     if (tx.exec(select_account_of_host, account->id, scope.creator).empty())
         return account->id;
     // A member must not learn a name that the author has entered elsewhere.
-    if (scope.creator == who.name() || (account->first_name.empty() && account->last_name.empty()))
+    if (scope.creator == viewer.name() || (account->first_name.empty() && account->last_name.empty()))
         tx.exec(add_guest_course, account->id, course_id);
     set_missing_name(tx, by, account->id, guest.name);
     return account->id;
@@ -71,35 +71,35 @@ base::uuid find_or_create_guest(db::transaction& tx, const base::keyring& keys, 
 } // namespace
 
 std::vector<guest_ticket_type> list_guest_ticket_types(
-    db::transaction& tx, const visitor& who, const base::uuid& show_id)
+    db::transaction& tx, const visitor& viewer, const base::uuid& show_id)
 {
     auto out = db::read_all<guest_ticket_type>(tx.exec(select_guest_ticket_types, show_id));
-    if (out.empty() || !site::rights_of(who).can_view(out.front().course_id))
+    if (out.empty() || !site::rights_of(viewer).can_view(out.front().course_id))
         throw site::not_found("Event not found.");
-    site::require_can_edit(who, out.front().course_id);
+    site::require_can_edit(viewer, out.front().course_id);
     return out;
 }
 
 void add_event_guest(
-    db::transaction& tx, const base::keyring& keys, const visitor& who, actor by, const event_guest& guest)
+    db::transaction& tx, const base::keyring& keys, const visitor& viewer, actor by, const event_guest& guest)
 {
-    const auto types = list_guest_ticket_types(tx, who, guest.show_id);
+    const auto types = list_guest_ticket_types(tx, viewer, guest.show_id);
     const auto type = std::ranges::find(types, guest.ticket_type_id, &guest_ticket_type::ticket_type_id);
     if (type == types.end())
         throw site::validation_error(
-            "ticket_type_id", texts::say("This ticket type is no longer available."));
+            "ticket_type_id", texts::msg("This ticket type is no longer available."));
     const bool has_ticket = !tx.exec(select_guest_ticket, guest.show_id, guest.email).empty();
     // Who may not read the attendee list must not learn it address by address.
-    if (has_ticket && site::rights_of(who, right::students).can_view(type->course_id))
-        throw site::validation_error("email", texts::say("This person already has a ticket."));
+    if (has_ticket && site::rights_of(viewer, right::students).can_view(type->course_id))
+        throw site::validation_error("email", texts::msg("This person already has a ticket."));
     if (type->is_sold_out())
         throw site::validation_error("ticket_type_id",
-            texts::say("No seats are left, and a guest also needs a seat. Add seats first."));
+            texts::msg("No seats are left, and a guest also needs a seat. Add seats first."));
     if (has_ticket)
         return;
-    const auto user_id = find_or_create_guest(tx, keys, who, by, guest, type->course_id);
+    const auto user_id = find_or_create_guest(tx, keys, viewer, by, guest, type->course_id);
     outbox::add(tx, service_name,
-        events::free_order_requested{guest.order_id, guest.ticket_type_id, user_id, who.user_id},
+        events::free_order_requested{guest.order_id, guest.ticket_type_id, user_id, viewer.user_id},
         cause_of(by));
 }
 

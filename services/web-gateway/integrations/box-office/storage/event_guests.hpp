@@ -25,10 +25,10 @@ struct guest_ticket_type
     bool is_sold_out() const { return seats_left && *seats_left <= 0; }
 };
 
-// At least one. Throws `request_error`: not_found if the show takes no guests now or `who` may not see it, and
-// forbidden if `who` may only see it.
+// At least one. Throws `request_error`: not_found if the show takes no guests now or `viewer` may not see it, and
+// forbidden if `viewer` may only see it.
 std::vector<guest_ticket_type> list_guest_ticket_types(
-    db::transaction& tx, const visitor& who, const base::uuid& show_id);
+    db::transaction& tx, const visitor& viewer, const base::uuid& show_id);
 
 struct event_guest
 {
@@ -42,7 +42,7 @@ struct event_guest
 // An address whose owner the course's author does not see gets an unclaimed account (unclaimed_accounts.hpp), so the
 // result does not tell who is registered. A crash before COMMIT leaves nothing; after COMMIT the outbox has the request
 // for billing. Throws `request_error` as above, or naming "ticket_type_id" or "email".
-void add_event_guest(
-    db::transaction& tx, const base::keyring& keys, const visitor& who, actor by, const event_guest& guest);
+void add_event_guest(db::transaction& tx, const base::keyring& keys, const visitor& viewer, actor by,
+    const event_guest& guest);
 
 } // namespace coursegate::web_gateway
