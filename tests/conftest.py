@@ -93,8 +93,14 @@ def group_of(item):
     return f"{kind}/{name.removeprefix('test_')}"
 
 
+def long_parts():
+    """A part that takes an argument appears once with each of them, as in "crash grant"."""
+    for part, arguments in re.findall(r"^(\S+).*\n((?: .*\n)*)", (TESTS / "long-parts.txt").read_text(), re.MULTILINE):
+        yield from [f"{part} {argument}" for argument in arguments.split()] or [part]
+
+
 def check_long_part(part, where):
-    parts = re.findall(r"^[a-z]\S*", (TESTS / "long-parts.txt").read_text(), re.MULTILINE)
+    parts = list(long_parts())
     if part not in parts:
         raise pytest.UsageError(f"{where}: {part} is not a part of the long tests ({', '.join(parts)})")
 

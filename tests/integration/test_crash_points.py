@@ -20,7 +20,7 @@ def test_a_sample_of_crash_points():
     assert run_crash_points(when, grant, ("stepik-sync", first, SWEEP_PAGE_STRIDE)) > 0
 
 
-@pytest.mark.long("crash-points")
+@pytest.mark.long("crash grant")
 @pytest.mark.parametrize("when", ["before", "after"])
 @pytest.mark.parametrize("daemon", ["boomstream-grant", "stepik-sync", "web-gateway"])
 def test_every_crash_point(daemon, when):

@@ -9,7 +9,7 @@ from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.school import School
 from support.world import eventually
 
-pytestmark = [pytest.mark.long("crash-tasks"), pytest.mark.timeout(20 * 60)]
+pytestmark = [pytest.mark.long("crash tasks"), pytest.mark.timeout(20 * 60)]
 
 
 class CertificateCrashRun(CrashRun):

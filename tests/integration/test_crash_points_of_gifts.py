@@ -47,7 +47,7 @@ class GiftCrashRun(CrashRun):
 
 
 @pytest.mark.parametrize(
-    "when", [pytest.param(when, marks=pytest.mark.long(f"crash-gifts-{when}")) for when in ("before", "after")]
+    "when", [pytest.param(when, marks=pytest.mark.long(f"crash gifts-{when}")) for when in ("before", "after")]
 )
 def test_gift_is_paid_once(when):
     assert run_crash_points(when, ("telegram-bot", 1, STRIDE), ("rewards", 1, STRIDE), run=GiftCrashRun) > 0

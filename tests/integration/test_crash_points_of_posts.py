@@ -73,7 +73,7 @@ class PostCrashRun(CrashRun):
 
 
 @pytest.mark.parametrize(
-    "when", [pytest.param(when, marks=pytest.mark.long(f"crash-posts-{when}")) for when in ("before", "after")]
+    "when", [pytest.param(when, marks=pytest.mark.long(f"crash posts-{when}")) for when in ("before", "after")]
 )
 def test_post_is_published_once_and_edited(when):
     assert run_crash_points(when, ("telegram-bot", 1, STRIDE), ("publisher", 1, STRIDE), run=PostCrashRun) > 0

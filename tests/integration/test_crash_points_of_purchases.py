@@ -59,7 +59,7 @@ class StripeCrashRun(PurchaseCrashRun):
 @pytest.mark.parametrize(
     "run, when",
     [
-        pytest.param(run, when, marks=pytest.mark.long(f"crash-{run.provider}-{when}"), id=f"{run.provider}-{when}")
+        pytest.param(run, when, marks=pytest.mark.long(f"crash {run.provider}-{when}"), id=f"{run.provider}-{when}")
         for run in (PurchaseCrashRun, StripeCrashRun)
         for when in ("before", "after")
     ],

@@ -15,7 +15,7 @@ from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.world import Failed, eventually, free_port, wait
 from visitor import Visitor
 
-pytestmark = [pytest.mark.long("crash-sign-ins"), pytest.mark.timeout(35 * 60)]
+pytestmark = [pytest.mark.long("crash sign-ins"), pytest.mark.timeout(35 * 60)]
 
 
 def retry_until_response(request):

@@ -13,7 +13,7 @@ from support.subscriptions import (
 )
 from support.world import COURSE
 
-pytestmark = pytest.mark.long("crash-subscriptions")
+pytestmark = pytest.mark.long("crash subscriptions")
 
 
 class SubscriptionCrashRun(CrashRun):

@@ -9,7 +9,7 @@ import pytest
 from support.crash_points import STRIDE, CrashRun, run_crash_points
 from support.fulfilment_tasks import TaskScenario
 
-pytestmark = [pytest.mark.long("crash-tasks"), pytest.mark.timeout(20 * 60)]
+pytestmark = [pytest.mark.long("crash tasks"), pytest.mark.timeout(20 * 60)]
 
 
 class TaskCrashRun(CrashRun):

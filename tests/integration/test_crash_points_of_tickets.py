@@ -119,7 +119,7 @@ class TicketCrashRun(CrashRun):
 
 
 @pytest.mark.parametrize(
-    "when", [pytest.param(when, marks=pytest.mark.long(f"crash-tickets-{when}")) for when in ("before", "after")]
+    "when", [pytest.param(when, marks=pytest.mark.long(f"crash tickets-{when}")) for when in ("before", "after")]
 )
 def test_ticket_is_issued_transferred_and_refunded_once(when):
     assert run_crash_points(when, ("box-office", 1, STRIDE), ("billing", 1, STRIDE), run=TicketCrashRun) > 0

@@ -105,7 +105,7 @@ def database_test_programs():
     return sorted(map(built_program, names), key=lambda path: -path.stat().st_size)
 
 
-@pytest.mark.parametrize("part", [pytest.param(n, marks=pytest.mark.long(f"steady-{n}")) for n in (1, 2, 3, 4)])
+@pytest.mark.parametrize("part", [pytest.param(n, marks=pytest.mark.long(f"steady {n}")) for n in (1, 2, 3, 4)])
 def test_database_tests_pass_on_a_busy_machine(part):
     programs = database_test_programs()
     assert programs

@@ -74,7 +74,7 @@ class TokenRefreshCrashRun(CrashRun):
         return super().settled()
 
 
-@pytest.mark.long("crash-student-tokens")
+@pytest.mark.long("crash student-tokens")
 @pytest.mark.parametrize("when", ["before", "after"])
 def test_a_crash_during_a_refresh_or_a_reading_loses_no_pass(when):
     assert run_crash_points(when, ("stepik-sync", 1, STRIDE), run=TokenRefreshCrashRun) > 0

@@ -193,7 +193,7 @@ def assert_billing_is_connected_if_it_can_write(operator):
         assert "billing.stars" in operator.state()[2]
 
 
-@pytest.mark.long("crash-modules")
+@pytest.mark.long("crash modules")
 @pytest.mark.parametrize("verb, opposite", [("enable", "disable"), ("disable", "enable")])
 def test_killed_command_can_be_completed_or_undone(verb, opposite):
     """The command makes thousands of socket calls, most of them within a few transactions. It is killed at every

@@ -136,7 +136,7 @@ class PollingCrashRun(CrashRun):
         )
 
 
-@pytest.mark.long("crash-points")
+@pytest.mark.long("crash grant")
 @pytest.mark.parametrize("when", ["before", "after"])
 def test_every_crash_point_of_a_reading(when):
     assert run_crash_points(when, ("stepik-sync", 1, 1), run=PollingCrashRun) > 0

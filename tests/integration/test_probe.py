@@ -202,7 +202,7 @@ def signal_at_call(world, probe, number, how):
     return next(calls) > number
 
 
-@pytest.mark.parametrize("sample", [3, pytest.param(None, marks=pytest.mark.long("crash-probe"))])
+@pytest.mark.parametrize("sample", [3, pytest.param(None, marks=pytest.mark.long("crash probe"))])
 def test_a_kill_at_any_call_leaves_nothing_after_the_next_run(world, probe, sample):
     for number in [2, *random.sample(range(3, 40), sample)] if sample else itertools.count(1):
         if not signal_at_call(world, probe, number, signal.SIGKILL):

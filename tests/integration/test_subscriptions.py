@@ -103,7 +103,7 @@ def test_a_student_moves_from_the_group_once_despite_kills(world, lessons):
     assert_moved_once(world, students=1, videos=2)
 
 
-@pytest.mark.long("crash-subscriptions")
+@pytest.mark.long("crash subscriptions")
 def test_students_keep_watching_while_their_moves_meet_faults_and_kills(world, lessons):
     world.attach_videos(lessons, single=False)
     users = pass_lessons(world, lessons, students=12)
