@@ -1,2 +1,2 @@
-coursegate_lib(courses PUBLIC coursegate_base coursegate_async coursegate_db coursegate_texts
+coursegate_lib(courses PUBLIC coursegate_base coursegate_async coursegate_db coursegate_events coursegate_texts
   PRIVATE coursegate_slices nlohmann_json::nlohmann_json)

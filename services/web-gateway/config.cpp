@@ -210,15 +210,15 @@ std::vector<base::secret> read_other_bots(runtime::environment& env)
     return out;
 }
 
-std::set<std::string> read_disabled_methods(runtime::environment& env)
+std::set<sign_in_option> read_disabled_methods(runtime::environment& env)
 {
     std::istringstream names(env.text("DISABLED_SIGN_IN_METHODS",
         "disabled sign-in methods, comma separated: email, code, password, telegram, stepik, google", ""));
-    std::set<std::string> out;
+    std::set<sign_in_option> out;
     for (std::string entry; std::getline(names, entry, ',');) {
         const std::string name(base::trimmed(entry));
-        if (name == "email" || name == "code" || name == "password" || parse_provider(name))
-            out.insert(name);
+        if (const auto option = base::find_enum<sign_in_option>(name))
+            out.insert(*option);
         else
             env.add_error("DISABLED_SIGN_IN_METHODS: '" + name +
                           "' is not one of email, code, password, telegram, stepik, google");
@@ -272,7 +272,7 @@ provider_settings read_providers(runtime::environment& env, const std::string& s
     if (!stepik.client_id.empty())
         out.stepik = stepik;
     out.disabled_methods = read_disabled_methods(env);
-    if (out.disabled_methods.contains("stepik"))
+    if (out.disabled_methods.contains(sign_in_option::stepik))
         out.stepik.reset();
     if (out.site.empty() && (out.google || out.telegram || out.stepik))
         env.add_error("APP_URL is missing: it is required for redirects from external sign-in providers");

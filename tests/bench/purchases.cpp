@@ -25,7 +25,7 @@ namespace {
 class instant_payment_provider final : public provider
 {
 public:
-    std::string_view name() const override { return "transfer"; }
+    provider_kind kind() const override { return provider_kind::transfer; }
     bool supports_currency(currency) const override { return true; }
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(30); }
 
@@ -75,7 +75,7 @@ struct purchase_handler
         input.user_id = base::new_uuid();
         input.email = "buyer@example.org";
         input.code = code;
-        input.payment_method = "transfer";
+        input.payment_method = provider_kind::transfer;
         const auto placed =
             co_await database.transact([&](db::transaction& tx) { return place_order(tx, input); });
         if (!placed.payment_id)

@@ -43,7 +43,7 @@ add_library(parsers STATIC ${parsers})
 # -O1: the fuzzer's own recommendation. Every parser is instrumented, and so is what it calls of ours.
 target_compile_options(parsers PUBLIC -O1 -g1 -fsanitize=fuzzer-no-link,address,undefined -fno-sanitize-recover=all)
 target_include_directories(parsers PUBLIC ${gateway} ${top}/libs/http/src ${top}/libs/http/include ${top}/libs/base/include
-  ${top}/libs/async/include ${top}/libs/log/include ${top}/libs/courses/include ${top}/libs/input/include ${top}/libs/texts/include
+  ${top}/libs/async/include ${top}/libs/log/include ${top}/libs/courses/include ${top}/libs/events/include ${top}/libs/input/include ${top}/libs/texts/include
   ${top}/libs/jose/include ${top}/libs/site/include ${top}/services/rewards ${top}/services/box-office ${top}/services/stage)
 target_link_libraries(parsers PUBLIC OpenSSL::Crypto Boost::headers fmt::fmt cjose cmark utf8proc idn2 ${phonenumber} protobuf)
 # Reading these was most of what each of thirty small files took.

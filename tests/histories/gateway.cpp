@@ -88,7 +88,8 @@ void save_subscription_type(db::transaction& tx, const model& school, subscripti
 {
     for (const auto course : every<course_name>())
         web::put_subscription(tx, administrator(), load_course(tx, course), word_of(subscription),
-            school.groups.contains(subscription) ? "group" : "single");
+            school.groups.contains(subscription) ? web::subscription_type::group
+                                                 : web::subscription_type::single);
 }
 
 void save_unlock_date(db::transaction& tx, lesson_name lesson, const std::optional<base::time_point>& date)
@@ -98,7 +99,7 @@ void save_unlock_date(db::transaction& tx, lesson_name lesson, const std::option
     auto dates = web::load_unlock_dates(tx, course_id);
     std::erase_if(dates, [&](const auto& entry) { return entry.scope_id == id_of(lesson); });
     if (date)
-        dates.push_back({"lesson", id_of(lesson), *date, "UTC"});
+        dates.push_back({events::rule_scope::lesson, id_of(lesson), *date, "UTC"});
     web::put_unlock_dates(tx, administrator(), course_id, dates);
 }
 
@@ -133,7 +134,7 @@ void gateway::connect_courses(const model& school)
             settings.stepik_client_secret = base::secret("the Stepik secret");
             settings.boomstream_api_key = base::secret(boomstream_key(school.key_number));
             settings.default_subscription = word_of(course.subscription);
-            web::put_course(tx, keys_, administrator(), settings, "admin");
+            web::put_course(tx, keys_, administrator(), settings, web::course_source::admin);
         }
         for (const auto subscription : every<subscription_name>())
             save_subscription_type(tx, school, subscription);
@@ -181,7 +182,7 @@ void gateway::change_course(db::transaction& tx, const step& next, const model& 
     switch (next.kind) {
     case action::set_rule:
         return web::put_rule(tx, by, load_course(tx, course_of(next.lesson)),
-            {"lesson", id_of(next.lesson), next.rule,
+            {events::rule_scope::lesson, id_of(next.lesson), next.rule,
                 next.rule == rule_kind::after_days ? std::optional(1) : std::nullopt});
     case action::set_date:
         return save_unlock_date(tx, next.lesson, time_of(next.date));
@@ -218,7 +219,7 @@ void gateway::change_course(db::transaction& tx, const step& next, const model& 
     default:
         return;
     }
-    web::put_course(tx, keys_, by, settings, "admin");
+    web::put_course(tx, keys_, by, settings, web::course_source::admin);
 }
 
 void gateway::change_student(db::transaction& tx, const step& next, const model& before)

@@ -21,8 +21,8 @@ void simulated_boomstream::follow(const model& school)
         project_.add_subscription(std::move(subscription)); // It keeps the buyers.
     }
     if (school.same_email)
-        same_email_ = school.same_email == same_email_rule::kept ? sandbox::project::same_email::kept
-                                                                 : sandbox::project::same_email::replaced;
+        same_email_ = school.same_email == same_email_rule::kept ? sandbox::same_email_handling::kept
+                                                                 : sandbox::same_email_handling::replaced;
     project_.set_key(boomstream_key(school.key_number));
     outage_ = school.boomstream_outage;
 }

@@ -24,7 +24,7 @@ public:
     boomstream_grant::call_outcome respond_to(boomstream_grant::call sent);
     bool accepts(const base::secret& key) const { return key.expose() == project_.key(); }
     bool responds_late_to(const boomstream_grant::call& sent) const;
-    bool allows_duplicate_email() const { return same_email_ == sandbox::project::same_email::second; }
+    bool allows_duplicate_email() const { return same_email_ == sandbox::same_email_handling::second; }
 
     bool plays(const std::string& video, const std::string& code);
     std::vector<working_code> working_codes() const;
@@ -36,7 +36,7 @@ private:
     base::time_point now() const { return base::now() + elapsed_; }
 
     sandbox::project project_{"key", "The author's project"};
-    sandbox::project::same_email same_email_ = sandbox::project::same_email::second;
+    sandbox::same_email_handling same_email_ = sandbox::same_email_handling::second;
     std::optional<outage> outage_;
     std::chrono::seconds
         elapsed_{}; // The database's times have moved back by so much, so this clock is ahead of them.

@@ -140,7 +140,7 @@ std::vector<events::envelope> perform_in_shop(
     case action::reserve: {
         execute(database, insert_reservation, id_of(next.course));
         events::access_rule_changed event;
-        event.scope = "course";
+        event.scope = events::rule_scope::course;
         event.course_id = event.scope_id = id_of(next.course);
         return {events::wrap("shop", event)};
     }

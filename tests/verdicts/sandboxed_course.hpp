@@ -32,7 +32,7 @@ public:
 
     explicit sandboxed_course(const std::string& subscription, const std::string& same_email = "second")
     {
-        sandbox_.settings.same_email = same_email;
+        sandbox_.settings.same_email = base::find_enum<sandbox::same_email_handling>(same_email).value();
         add_course(course_id, subscription, "sandbox-key");
         // The process caches a course's videos by this number, whichever database they came from.
         static int databases = 0;

@@ -303,8 +303,11 @@ private:
     void change_rules_randomly(std::int64_t id)
     {
         courses::access_rule rule;
-        rule.scope = pick_random<std::string>({"course", "module", "lesson"});
-        rule.scope_id = rule.scope == "course" ? 7 : rule.scope == "module" ? 10 * (1 + id % 2) : id;
+        using courses::rule_scope;
+        rule.scope = pick_random({rule_scope::course, rule_scope::module, rule_scope::lesson});
+        rule.scope_id = rule.scope == rule_scope::course   ? 7
+                        : rule.scope == rule_scope::module ? 10 * (1 + id % 2)
+                                                           : id;
         rule.rule = pick_random<courses::rule_kind>({courses::rule_kind::on_pass, courses::rule_kind::always,
             courses::rule_kind::on_enrollment, courses::rule_kind::with_previous,
             courses::rule_kind::after_days, courses::rule_kind::manual});
@@ -410,8 +413,8 @@ private:
     // The preview of the current rules for an author who had locked everything.
     lesson_ids unlocked_in_preview() const
     {
-        const auto closed =
-            unlock_conditions_of(structure_, {{"course", 7, courses::rule_kind::manual, {}}}, media_);
+        const auto closed = unlock_conditions_of(
+            structure_, {{courses::rule_scope::course, 7, courses::rule_kind::manual, {}}}, media_);
         const auto open = unlock_conditions_of(structure_, rules_, media_);
         const auto who = student_status_of(trail_student_, student_course_state());
         const auto gains = web_gateway::newly_unlocked_lessons(course_, closed, open, who, now_);

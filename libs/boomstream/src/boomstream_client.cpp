@@ -301,7 +301,7 @@ async::task<call_result<std::string>> boomstream_client::download_poster(std::st
     co_return no;
 }
 
-std::string boomstream_client::circuit_state() const
+base::circuit_state boomstream_client::circuit_state() const
 {
     return web_.circuit_state(settings_.url);
 }

@@ -83,13 +83,13 @@ int call_budget::impl::free_slots(const queue& waiters) const
 async::task<permits> call_budget::impl::try_acquire(queue& waiters, int limit, int callers)
 {
     permits out;
-    const auto circuit = options.circuit ? options.circuit() : std::string("closed");
-    if (circuit == "open" || (circuit == "trial" && in_flight() > 0)) {
+    const auto circuit = options.circuit ? options.circuit() : base::circuit_state::closed;
+    if (circuit == base::circuit_state::open || (circuit == base::circuit_state::trial && in_flight() > 0)) {
         out.retry_in = circuit_pause;
         out.reason = errc::circuit_open;
         co_return out;
     }
-    if (circuit == "trial")
+    if (circuit == base::circuit_state::trial)
         limit = 1;
     if (free_slots(waiters) > 0 && is_shared() && granted_calls() == 0 && steady::now() >= paused_until)
         out = co_await request_permits(waiters.priority_settings, callers);
@@ -321,7 +321,7 @@ async::task<void> call_budget::stop()
 }
 
 void save_provider_state(
-    db::transaction& tx, const std::string& provider, const std::string& circuit, double per_second)
+    db::transaction& tx, const std::string& provider, base::circuit_state circuit, double per_second)
 {
     tx.exec(upsert_provider, provider, circuit, per_second);
 }

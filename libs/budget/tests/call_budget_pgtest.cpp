@@ -371,16 +371,16 @@ TEST_CASE_METHOD(fixture, "a worker learns how many calls it may make, and how m
 TEST_CASE_METHOD(fixture, "an open circuit blocks all calls, and then allows one trial call")
 {
     auto options = make_settings(10'000, 4);
-    std::string state = "open";
+    auto state = base::circuit_state::open;
     options.circuit = [&] { return state; };
     auto& budget = add_instance(options);
     CHECK(acquire_error(budget) == errc::circuit_open);
     CHECK(try_acquire(budget, urgent, 4).reason == errc::circuit_open);
-    state = "trial";
+    state = base::circuit_state::trial;
     auto trial = acquire(budget);
     CHECK(acquire_error(budget) == errc::circuit_open);
     trial.release();
-    state = "closed";
+    state = base::circuit_state::closed;
     CHECK(try_acquire(budget, usual, 4).calls == 4);
 }
 

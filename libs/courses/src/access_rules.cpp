@@ -1,32 +1,30 @@
 #include "coursegate/courses/access_verdict.hpp"
 
 #include <algorithm>
-#include <string_view>
 #include <unordered_map>
 
 namespace coursegate::courses {
 
 governing_rule rule_for(const lesson& target, const std::vector<access_rule>& rules)
 {
-    const auto set_on = [&](std::string_view scope, auto fits) {
+    const auto set_on = [&](rule_scope scope, auto fits) {
         return std::find_if(rules.begin(), rules.end(),
             [&](const access_rule& r) { return r.scope == scope && fits(r.scope_id); });
     };
-    auto found = set_on("lesson", [&](std::int64_t id) { return id == target.id; });
+    auto found = set_on(rule_scope::lesson, [&](std::int64_t id) { return id == target.id; });
     if (found == rules.end())
-        found = set_on("module", [&](std::int64_t id) { return id == target.module_id; });
+        found = set_on(rule_scope::module, [&](std::int64_t id) { return id == target.module_id; });
     if (found == rules.end())
-        found = set_on("course", [](std::int64_t) { return true; });
+        found = set_on(rule_scope::course, [](std::int64_t) { return true; });
 
     governing_rule out;
     // on_pass for a course or module means "each when it is passed", which can't be meant for a lesson without tasks.
     // Set on the lesson itself, it applies.
-    const bool set_on_lesson = found != rules.end() && found->scope == "lesson";
+    const bool set_on_lesson = found != rules.end() && found->scope == rule_scope::lesson;
     const bool by_default = found == rules.end() || (found->rule == rule_kind::on_pass &&
                                                         target.gradable_steps == 0 && !set_on_lesson);
     if (by_default) {
         out.rule = target.gradable_steps == 0 ? rule_kind::with_previous : rule_kind::on_pass;
-        out.scope = "default";
         return out;
     }
     out.rule = found->rule;
@@ -49,7 +47,7 @@ std::vector<unlock_conditions> unlock_conditions_of(const std::vector<lesson>& s
         conditions.has_tasks = lesson.gradable_steps > 0;
         conditions.rule = rule.rule;
         conditions.days = rule.days.value_or(0);
-        conditions.pass_also_unlocks = rule.scope == "default";
+        conditions.pass_also_unlocks = !rule.scope;
         if (conditions.rule == rule_kind::with_previous && !conditions.has_tasks)
             conditions.begins_at = lesson.begins_at;
         conditions.not_before = lesson.not_before();

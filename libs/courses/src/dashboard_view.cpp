@@ -289,14 +289,17 @@ private:
     {
         if (!studied.last_check || !studied.last_check->state.finished_at)
             return {};
-        const auto& outcome = studied.last_check->state.outcome.value_or("");
-        if (outcome == "checked")
+        switch (studied.last_check->state.outcome.value_or(events::sync_outcome::failed)) {
+        case events::sync_outcome::checked:
             return text(
                 msg("Checked {when}."), {{"when", tr_.time_ago(*studied.last_check->state.finished_at)}});
-        if (outcome == "cooldown")
+        case events::sync_outcome::cooldown:
             return text(msg("Your progress was just refreshed. Try again in a moment."));
-        if (outcome == "not_enrolled")
+        case events::sync_outcome::not_enrolled:
             return text(msg("You are not enrolled in this course on Stepik."));
+        case events::sync_outcome::failed:
+            break;
+        }
         if (studied.enrollment && studied.enrollment->last_read_at > studied.last_check->state.finished_at)
             return {}; // polling has made up for it
         return text(msg("Stepik did not respond. Try again in a minute."));

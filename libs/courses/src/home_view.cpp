@@ -25,7 +25,7 @@ course_action main_action_of(const course_view& course)
 void move_recordings(const texts::localizer& tr, std::vector<library_item>& items, course_view& into)
 {
     const auto belongs = [&](const library_item& i) {
-        return i.kind == "recording" && i.course_id == into.course_id;
+        return i.kind == "recording" && i.course_id == into.course_id; // open set
     };
     std::vector<library_item> own;
     std::ranges::copy_if(items, std::back_inserter(own), belongs);

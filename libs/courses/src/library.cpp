@@ -1,6 +1,7 @@
 #include "coursegate/courses/library.hpp"
 
 #include <algorithm>
+#include <string_view>
 #include <tuple>
 #include <utility>
 
@@ -27,7 +28,7 @@ enum class shown_time
 struct item_kind
 {
     std::string_view name;
-    std::string_view section;
+    section_kind section{};
     std::string_view label;
     shown_time time = shown_time::none;
     std::string_view action{}; // empty: only the library lists it
@@ -35,36 +36,40 @@ struct item_kind
 
 // In the order of the home page.
 constexpr item_kind item_kinds[] = {
-    {"failed_renewal", "deadlines", msg("Renewal failed"), shown_time::payment_deadline, msg("Pay")},
-    {"reserved_seat", "deadlines", msg("Seat reserved"), shown_time::reservation_deadline,
+    {"failed_renewal", section_kind::deadlines, msg("Renewal failed"), shown_time::payment_deadline,
+        msg("Pay")},
+    {"reserved_seat", section_kind::deadlines, msg("Seat reserved"), shown_time::reservation_deadline,
         msg("Complete your order")},
-    {"live", "events", msg("On air"), shown_time::none, msg("Watch")},
-    {"exam", "certificates", msg("Exam"), shown_time::none, msg("Take exam")},
-    {"homework_review", "homework", msg("Homework reviewed"), shown_time::date, msg("Read feedback")},
-    {"channel_invite", "channels", msg("Telegram channel"), shown_time::expiry, msg("Join channel")},
-    {"ticket", "events", msg("Ticket"), shown_time::start, msg("Show ticket")},
-    {"event", "events", msg("Event"), shown_time::start, msg("View event")},
-    {"recording", "recordings", msg("Recording"), shown_time::expiry, msg("Watch")},
-    {"season_pass", "events", msg("Season pass"), shown_time::expiry},
-    {"channel", "channels", msg("Telegram channel"), shown_time::expiry},
-    {"homework_package", "homework", msg("Homework review"), shown_time::expiry},
-    {"certificate_pending", "certificates", msg("Get certificate")},
-    {"certificate", "certificates", msg("Certificate"), shown_time::date},
-    {"course_completed", "achievements", msg("Course completed"), shown_time::date},
-    {"module_completed", "achievements", msg("Module completed"), shown_time::date},
-    {"first_lesson", "achievements", msg("First lesson completed"), shown_time::date},
-    {"tickets", "more", msg("My tickets")},
-    {"streams", "more", msg("Streams and recordings")},
-    {"submissions", "more", msg("Homework")},
-    {"certificates", "more", msg("Certificates")},
-    {"leaderboard", "more", msg("Leaderboard")},
-    {"purchases", "more", msg("Purchases")},
+    {"live", section_kind::events, msg("On air"), shown_time::none, msg("Watch")},
+    {"exam", section_kind::certificates, msg("Exam"), shown_time::none, msg("Take exam")},
+    {"homework_review", section_kind::homework, msg("Homework reviewed"), shown_time::date,
+        msg("Read feedback")},
+    {"channel_invite", section_kind::channels, msg("Telegram channel"), shown_time::expiry,
+        msg("Join channel")},
+    {"ticket", section_kind::events, msg("Ticket"), shown_time::start, msg("Show ticket")},
+    {"event", section_kind::events, msg("Event"), shown_time::start, msg("View event")},
+    {"recording", section_kind::recordings, msg("Recording"), shown_time::expiry, msg("Watch")},
+    {"season_pass", section_kind::events, msg("Season pass"), shown_time::expiry},
+    {"channel", section_kind::channels, msg("Telegram channel"), shown_time::expiry},
+    {"homework_package", section_kind::homework, msg("Homework review"), shown_time::expiry},
+    {"certificate_pending", section_kind::certificates, msg("Get certificate")},
+    {"certificate", section_kind::certificates, msg("Certificate"), shown_time::date},
+    {"course_completed", section_kind::achievements, msg("Course completed"), shown_time::date},
+    {"module_completed", section_kind::achievements, msg("Module completed"), shown_time::date},
+    {"first_lesson", section_kind::achievements, msg("First lesson completed"), shown_time::date},
+    {"tickets", section_kind::more, msg("My tickets")},
+    {"streams", section_kind::more, msg("Streams and recordings")},
+    {"submissions", section_kind::more, msg("Homework")},
+    {"certificates", section_kind::more, msg("Certificates")},
+    {"leaderboard", section_kind::more, msg("Leaderboard")},
+    {"purchases", section_kind::more, msg("Purchases")},
 };
 
-constexpr std::pair<std::string_view, std::string_view> section_titles[] = {
-    {"deadlines", msg("Needs attention")}, {"events", msg("Events")}, {"recordings", msg("Recordings")},
-    {"channels", msg("Channels")}, {"homework", msg("Homework")}, {"certificates", msg("Certificates")},
-    {"achievements", msg("Achievements")}, {"more", msg("More")}};
+constexpr std::pair<section_kind, std::string_view> section_titles[] = {
+    {section_kind::deadlines, msg("Needs attention")}, {section_kind::events, msg("Events")},
+    {section_kind::recordings, msg("Recordings")}, {section_kind::channels, msg("Channels")},
+    {section_kind::homework, msg("Homework")}, {section_kind::certificates, msg("Certificates")},
+    {section_kind::achievements, msg("Achievements")}, {section_kind::more, msg("More")}};
 
 const item_kind* kind_of(const library_item& item)
 {
@@ -74,13 +79,13 @@ const item_kind* kind_of(const library_item& item)
 // The person loses something by not acting before this time.
 std::optional<base::time_point> deadline_of(const library_item& item)
 {
-    return kind_of(item)->section == "deadlines" ? item.until : std::nullopt;
+    return kind_of(item)->section == section_kind::deadlines ? item.until : std::nullopt;
 }
 
 bool is_urgent(const library_item& item, base::time_point now)
 {
     const auto lead = item.is_at_venue ? urgent_before_venue : urgent_before_online;
-    return deadline_of(item) || item.kind == "live" ||
+    return deadline_of(item) || item.kind == "live" || // open set
            (kind_of(item)->time == shown_time::start && item.since && *item.since - lead <= now);
 }
 
@@ -118,7 +123,7 @@ item_view make_item_view(const texts::localizer& tr, const library_item& item)
     const auto& kind = *kind_of(item);
     item_view out{item.kind, item.course_id, tr.text(kind.label), item.title, item_time_text(tr, item),
         kind.action.empty() ? "" : tr.text(kind.action), item.path, is_urgent(item, tr.now())};
-    if (kind.section == "more" || out.title.empty())
+    if (kind.section == section_kind::more || out.title.empty())
         out.title = std::exchange(out.label, {});
     return out;
 }
@@ -143,7 +148,8 @@ std::vector<library_section> library_sections(const texts::localizer& tr, std::v
     for (const auto& [id, title] : section_titles) {
         std::vector<item_view> shown;
         for (const auto& item : items) {
-            const bool is_repeated_link = id == "more" && !shown.empty() && shown.back().kind == item.kind;
+            const bool is_repeated_link =
+                id == section_kind::more && !shown.empty() && shown.back().kind == item.kind;
             if (kind_of(item)->section == id && !is_repeated_link)
                 shown.push_back(make_item_view(tr, item));
         }

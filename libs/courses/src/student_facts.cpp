@@ -180,8 +180,8 @@ student_course read_course(const pqxx::row& row)
     if (const auto ok = db::get_optional<bool>(row, "reading_ok"))
         out.reading.emplace().ok = *ok;
     if (const auto c = db::get_optional<std::vector<std::string>>(row, "certificate"))
-        out.certificate =
-            course_certificate{*base::find_enum_or_fallback<award_state>(c->at(0)), c->at(1), c->at(2)};
+        out.certificate = course_certificate{*base::find_enum_or_fallback<award_state>(c->at(0)), c->at(1),
+            base::find_enum<certificate_step>(c->at(2))};
     else if (!row["award_path"].is_null() && out.enrollment && !out.enrollment->is_teacher)
         out.certificate = course_certificate{award_state::offered, db::get<std::string>(row, "award_path")};
     return out;
@@ -347,7 +347,8 @@ private:
         if (const auto& error = from.at("provider_reason"); error.is_string())
             out.provider_reason = error.get<std::string>();
         out.is_revoked = out.state == grant_state::revoked;
-        out.has_entitlement_ended = text("revocation_kind") == "entitlement_ended";
+        out.has_entitlement_ended = base::find_enum<revocation_kind>(text("revocation_kind").value_or("")) ==
+                                    revocation_kind::entitlement_ended;
         out.entitled_by = text("entitled_by").value_or("");
         out.revoked_at = time("revoked_at");
         return out;

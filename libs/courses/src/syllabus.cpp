@@ -107,6 +107,8 @@ std::vector<access_rule> load_access_rules(db::transaction& tx, std::int64_t cou
 {
     std::vector<access_rule> out;
     for (const auto& row : tx.exec(select_rules, course_id)) {
+        if (!base::find_enum<rule_scope>(db::get<std::string>(row, "scope")))
+            continue; // a scope of a later version governs no lesson here
         const auto name = db::get<std::string>(row, "rule");
         const auto rule = parse_rule_kind(name);
         if (!rule)

@@ -36,7 +36,6 @@ access_trail make_trail()
     previous.title = "Conditions";
     trail.previous = previous;
     trail.rule.rule = rule_kind::on_pass;
-    trail.rule.scope = "default";
     media_part part;
     part.lesson_id = 7;
     part.boom_media = "AAAAAAAA";
@@ -72,9 +71,9 @@ void evaluate_trail(access_trail& trail)
     }
     structure.push_back(trail.lesson);
     std::vector<access_rule> rules;
-    if (trail.rule.scope != "default")
-        rules.push_back({"lesson", trail.lesson.id, trail.rule.rule, trail.rule.days});
-    rules.push_back({"module", opens_to_all, rule_kind::always, {}});
+    if (trail.rule.scope)
+        rules.push_back({rule_scope::lesson, trail.lesson.id, trail.rule.rule, trail.rule.days});
+    rules.push_back({rule_scope::module, opens_to_all, rule_kind::always, {}});
     who.has_account = trail.student.user_id.has_value();
     who.stepik_user_id = trail.student.stepik_user_id;
     who.has_code = trail.student.has_code;
@@ -173,7 +172,7 @@ TEST_CASE("a lesson is at exactly one stage")
         {"the author's rule ignores the module's date",
             [](access_trail& trail) {
                 begin_theory_at(trail, noon + 1s);
-                trail.rule = {rule_kind::on_enrollment, "lesson", 7};
+                trail.rule = {rule_kind::on_enrollment, rule_scope::lesson, 7};
             },
             stage::being_decided},
         {"nothing of the lesson was ever read", [](access_trail& trail) { trail.progress.reset(); },
@@ -219,37 +218,38 @@ TEST_CASE("a lesson is at exactly one stage")
             },
             stage::stepik_unreadable},
         {"the author opens by hand",
-            [](access_trail& trail) { trail.rule = {rule_kind::manual, "lesson", 7, {}}; },
+            [](access_trail& trail) { trail.rule = {rule_kind::manual, rule_scope::lesson, 7, {}}; },
             stage::waits_for_author},
-        {"the rule is always", [](access_trail& trail) { trail.rule = {rule_kind::always, "lesson", 7, {}}; },
+        {"the rule is always",
+            [](access_trail& trail) { trail.rule = {rule_kind::always, rule_scope::lesson, 7, {}}; },
             stage::being_decided},
         {"the rule is on_enrollment",
-            [](access_trail& trail) { trail.rule = {rule_kind::on_enrollment, "lesson", 7, {}}; },
+            [](access_trail& trail) { trail.rule = {rule_kind::on_enrollment, rule_scope::lesson, 7, {}}; },
             stage::being_decided},
         {"some days have to go by",
             [](access_trail& trail) {
-                trail.rule = {rule_kind::after_days, "lesson", 7, {}};
+                trail.rule = {rule_kind::after_days, rule_scope::lesson, 7, {}};
                 trail.rule.days = 7;
             },
             stage::waits_for_days},
         {"the days went by",
             [](access_trail& trail) {
-                trail.rule = {rule_kind::after_days, "lesson", 7, {}};
+                trail.rule = {rule_kind::after_days, rule_scope::lesson, 7, {}};
                 trail.rule.days = 3;
             },
             stage::being_decided},
         {"it opens with the one before it",
-            [](access_trail& trail) { trail.rule = {rule_kind::with_previous, "lesson", 7, {}}; },
+            [](access_trail& trail) { trail.rule = {rule_kind::with_previous, rule_scope::lesson, 7, {}}; },
             stage::waits_for_previous},
         {"the one before it is open, or on its way",
             [](access_trail& trail) {
-                trail.rule = {rule_kind::with_previous, "lesson", 7, {}};
+                trail.rule = {rule_kind::with_previous, rule_scope::lesson, 7, {}};
                 trail.previous->module_id = opens_to_all;
             },
             stage::waits_for_previous},
         {"it was decided to be open with the one before it",
             [](access_trail& trail) {
-                trail.rule = {rule_kind::with_previous, "lesson", 7, {}};
+                trail.rule = {rule_kind::with_previous, rule_scope::lesson, 7, {}};
                 trail.previous->module_id = opens_to_all;
                 trail.decision.emplace();
                 trail.decision->open = true;
@@ -257,7 +257,7 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::being_decided},
         {"it opens with the one before it, although it was passed",
             [](access_trail& trail) {
-                trail.rule = {rule_kind::with_previous, "lesson", 7, {}};
+                trail.rule = {rule_kind::with_previous, rule_scope::lesson, 7, {}};
                 trail.progress->passed = true;
             },
             stage::waits_for_previous},
@@ -269,7 +269,7 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::being_decided},
         {"an always open lesson asks for no Stepik account",
             [](access_trail& trail) {
-                trail.rule = {rule_kind::always, "lesson", 7, {}};
+                trail.rule = {rule_kind::always, rule_scope::lesson, 7, {}};
                 trail.student.stepik_user_id.reset();
                 trail.enrollment.reset();
             },
@@ -277,7 +277,7 @@ TEST_CASE("a lesson is at exactly one stage")
         {"nobody can pass it, and the author wants it passed",
             [](access_trail& trail) {
                 trail.lesson.gradable_steps = 0;
-                trail.rule = {rule_kind::on_pass, "lesson", 7, {}};
+                trail.rule = {rule_kind::on_pass, rule_scope::lesson, 7, {}};
             },
             stage::cannot_be_passed},
         {"the lesson is gone from Stepik", [](access_trail& trail) { trail.lesson.is_removed = true; },
@@ -304,7 +304,7 @@ TEST_CASE("a lesson is at exactly one stage")
             stage::being_decided},
         {"there is none before it",
             [](access_trail& trail) {
-                trail.rule = {rule_kind::with_previous, "lesson", 7, {}};
+                trail.rule = {rule_kind::with_previous, rule_scope::lesson, 7, {}};
                 trail.previous.reset();
             },
             stage::being_decided},
@@ -345,7 +345,7 @@ TEST_CASE("a lesson is at exactly one stage")
                 trail.course.state = courses::course_state::paused;
                 trail.reading->ok = false;
                 trail.enrollment.reset();
-                trail.rule = {rule_kind::manual, "lesson", 7, {}};
+                trail.rule = {rule_kind::manual, rule_scope::lesson, 7, {}};
             },
             stage::open},
         {"the course's access has ended",
@@ -490,7 +490,7 @@ TEST_CASE("after access expires the student sees the expiry date")
 {
     auto trail = make_trail();
     trail.course.access_until = noon - 24h;
-    trail.rule = {rule_kind::after_days, "lesson", 7, 30}; // whose date is another one
+    trail.rule = {rule_kind::after_days, rule_scope::lesson, 7, 30}; // whose date is another one
     CHECK(explain("en", trail, stage::access_ended).sentence ==
           "Access to the videos in “Course” expired on 2026-02-28.");
 }
@@ -602,7 +602,7 @@ TEST_CASE("the student sees the minutes until the next retry")
 TEST_CASE("the student sees the unlock date and the prerequisite lesson")
 {
     auto trail = make_trail();
-    trail.rule = {rule_kind::after_days, "lesson", 7, {}};
+    trail.rule = {rule_kind::after_days, rule_scope::lesson, 7, {}};
     trail.rule.days = 7;
     CHECK(explain("en", trail, stage::waits_for_days).sentence ==
           "The video for “Loops” unlocks on 2026-03-05.");

@@ -129,9 +129,9 @@ base::result<envelope> parse_envelope(std::string_view body)
         }
         return at->get<std::string>();
     };
-    const auto refuse = [&](std::string what) {
+    const auto refuse = [&](std::string problem) {
         if (error.empty())
-            error = std::move(what);
+            error = std::move(problem);
     };
 
     envelope out;

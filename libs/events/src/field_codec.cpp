@@ -10,9 +10,9 @@ namespace coursegate::events {
 
 namespace {
 
-[[noreturn]] void throw_invalid_field(const char* name, const std::string& what)
+[[noreturn]] void throw_invalid_field(const char* name, const std::string& problem)
 {
-    throw std::invalid_argument(std::string(name) + ": " + what);
+    throw std::invalid_argument(std::string(name) + ": " + problem);
 }
 
 // The member, or nullptr when it is missing.
@@ -20,8 +20,8 @@ const nlohmann::json* find_member(const nlohmann::json& object, const char* name
 {
     if (!object.is_object())
         throw std::invalid_argument("data: must be an object");
-    const auto at = object.find(name);
-    return at == object.end() ? nullptr : &*at;
+    const auto found = object.find(name);
+    return found == object.end() ? nullptr : &*found;
 }
 
 const nlohmann::json& require_member(const nlohmann::json& object, const char* name)
@@ -149,8 +149,8 @@ void field_codec::process_field(const char* name, std::optional<T>& value, Read 
         return;
     }
     value.reset();
-    if (const auto* v = find_member(*in_, name))
-        value = read(*v, name);
+    if (const auto* member = find_member(*in_, name))
+        value = read(*member, name);
 }
 
 template <class T, class Read>
@@ -183,34 +183,34 @@ void field_codec::id(const char* name, std::optional<std::int64_t>& value)
 
 void field_codec::ids(const char* name, std::vector<std::int64_t>& value)
 {
-    process_field(name, value, [](const nlohmann::json& field, const char* of) {
+    process_field(name, value, [](const nlohmann::json& field, const char* path) {
         if (!field.is_array())
-            throw_invalid_field(of, "must be an array of IDs");
+            throw_invalid_field(path, "must be an array of IDs");
         std::vector<std::int64_t> out;
         out.reserve(field.size());
         for (const auto& item : field)
-            out.push_back(events::read_id(item, of));
+            out.push_back(events::read_id(item, path));
         return out;
     });
 }
 
 void field_codec::number(const char* name, std::int64_t& value)
 {
-    process_field(
-        name, value, [](const nlohmann::json& v, const char* of) { return read_integer(v, of, 0, largest); });
+    process_field(name, value,
+        [](const nlohmann::json& field, const char* path) { return read_integer(field, path, 0, largest); });
 }
 
 void field_codec::count(const char* name, int& value)
 {
-    process_field(name, value, [](const nlohmann::json& v, const char* of) {
-        return static_cast<int>(read_integer(v, of, 0, largest_int));
+    process_field(name, value, [](const nlohmann::json& field, const char* path) {
+        return static_cast<int>(read_integer(field, path, 0, largest_int));
     });
 }
 
 void field_codec::page(const char* name, int& value)
 {
-    process_field(name, value, [](const nlohmann::json& v, const char* of) {
-        return static_cast<int>(read_integer(v, of, 1, largest_int));
+    process_field(name, value, [](const nlohmann::json& field, const char* path) {
+        return static_cast<int>(read_integer(field, path, 1, largest_int));
     });
 }
 
@@ -234,21 +234,21 @@ void field_codec::text(const char* name, std::optional<std::string>& value)
     process_field(name, value, events::read_text);
 }
 
-void field_codec::slug(const char* name, std::string& value)
+void field_codec::process_slug(const char* name, std::string& word)
 {
-    process_field(name, value, events::read_slug);
+    process_field(name, word, events::read_slug);
 }
 
-void field_codec::one_of(
-    const char* name, std::string& value, std::initializer_list<std::string_view> allowed)
+void field_codec::process_word(
+    const char* name, std::string& word, const std::vector<std::string_view>& allowed)
 {
-    process_field(name, value, [&](const nlohmann::json& field, const char* of) {
-        const auto& text = events::read_text(field, of);
+    process_field(name, word, [&](const nlohmann::json& field, const char* path) {
+        const auto& text = events::read_text(field, path);
         if (std::find(allowed.begin(), allowed.end(), text) == allowed.end()) {
             std::string list;
-            for (const auto one_of : allowed)
-                list += (list.empty() ? "" : ", ") + std::string(one_of);
-            throw_invalid_field(of, "must be one of " + list);
+            for (const auto known : allowed)
+                list += (list.empty() ? "" : ", ") + std::string(known);
+            throw_invalid_field(path, "must be one of " + list);
         }
         return text;
     });

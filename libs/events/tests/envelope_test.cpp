@@ -12,13 +12,13 @@ namespace {
 
 events::lesson_passed some_event()
 {
-    events::lesson_passed e;
-    e.course_id = 247'644;
-    e.stepik_user_id = 900'000'101;
-    e.lesson_id = 7;
-    e.latest_passed_at = *base::parse_iso8601("2026-01-02T03:04:05.678901Z");
-    e.seen_at = e.latest_passed_at;
-    return e;
+    events::lesson_passed event;
+    event.course_id = 247'644;
+    event.stepik_user_id = 900'000'101;
+    event.lesson_id = 7;
+    event.latest_passed_at = *base::parse_iso8601("2026-01-02T03:04:05.678901Z");
+    event.seen_at = event.latest_passed_at;
+    return event;
 }
 
 nlohmann::json some_body()
@@ -49,11 +49,11 @@ TEST_CASE("an event round-trips through serialization")
     CHECK(got->subject == "course/247644/student/900000101");
     CHECK(got->correlation_id == "chain-1");
     CHECK(got->traceparent == cause.traceparent);
-    const auto e = events::unwrap<events::lesson_passed>(*got);
-    REQUIRE(e.has_value());
-    CHECK(e->lesson_id == 7);
-    CHECK(e->latest_passed_at == some_event().latest_passed_at);
-    CHECK_FALSE(e->earliest_passed_at.has_value());
+    const auto event = events::unwrap<events::lesson_passed>(*got);
+    REQUIRE(event.has_value());
+    CHECK(event->lesson_id == 7);
+    CHECK(event->latest_passed_at == some_event().latest_passed_at);
+    CHECK_FALSE(event->earliest_passed_at.has_value());
 }
 
 TEST_CASE("the first event of a chain is its own correlation ID, and propagates it")
@@ -144,10 +144,10 @@ TEST_CASE("data that do not fit are rejected with the field's name")
     auto envelope = events::wrap("stepik-sync", some_event());
     const auto error = [&](const std::string& data) {
         envelope.data = data;
-        const auto e = events::unwrap<events::lesson_passed>(envelope);
-        REQUIRE_FALSE(e.has_value());
-        CHECK(e.error().code == events::errc::bad_data);
-        return e.error().detail;
+        const auto event = events::unwrap<events::lesson_passed>(envelope);
+        REQUIRE_FALSE(event.has_value());
+        CHECK(event.error().code == events::errc::bad_data);
+        return event.error().detail;
     };
     CHECK_THAT(error("{}"), Catch::StartsWith("course_id: is missing"));
     CHECK_THAT(

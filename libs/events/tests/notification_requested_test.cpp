@@ -9,17 +9,17 @@ namespace {
 
 events::notification_requested ticket_notification()
 {
-    events::notification_requested n(events::sender::school(),
+    events::notification_requested notification(events::sender::school(),
         *base::parse_uuid("0197a1b0-1000-7c33-9a01-a1b2c3d4e5f6"), "ticket/7", "Your ticket is here",
         "{title} begins {when}.", {{"title", "C++"}});
-    n.times = {{"when", *base::parse_iso8601("2026-07-03T10:00:00Z")}};
-    n.set_link("/tickets/7?from=notice", "To the ticket");
-    return n;
+    notification.times = {{"when", *base::parse_iso8601("2026-07-03T10:00:00Z")}};
+    notification.set_link("/tickets/7?from=notice", "To the ticket");
+    return notification;
 }
 
-std::string error_of(const events::notification_requested& n)
+std::string error_of(const events::notification_requested& notification)
 {
-    const auto read = events::unwrap<events::notification_requested>(events::wrap("test", n));
+    const auto read = events::unwrap<events::notification_requested>(events::wrap("test", notification));
     return read.has_value() ? "" : read.error().detail;
 }
 
@@ -27,13 +27,13 @@ std::string error_of(const events::notification_requested& n)
 
 TEST_CASE("a notification request round-trips through serialization")
 {
-    const auto n = ticket_notification();
-    const auto read = events::unwrap<events::notification_requested>(events::wrap("test", n));
+    const auto notification = ticket_notification();
+    const auto read = events::unwrap<events::notification_requested>(events::wrap("test", notification));
     REQUIRE(read.has_value());
-    CHECK(read->values == n.values);
-    CHECK(read->times == n.times);
-    CHECK(read->link == n.link);
-    CHECK(read->button == n.button);
+    CHECK(read->values == notification.values);
+    CHECK(read->times == notification.times);
+    CHECK(read->link == notification.link);
+    CHECK(read->button == notification.button);
 }
 
 TEST_CASE("an external link or an empty placeholder value is rejected by field name")

@@ -9,10 +9,10 @@ using namespace coursegate;
 
 namespace {
 
-async::task<events::verdict> on_lesson_passed(const events::lesson_passed& e, events::message_context&)
+async::task<events::verdict> on_lesson_passed(const events::lesson_passed& event, events::message_context&)
 {
-    co_return e.lesson_id == 7 ? events::verdict::ack()
-                               : events::verdict::retry(std::chrono::seconds(1), "not seven");
+    co_return event.lesson_id == 7 ? events::verdict::ack()
+                                   : events::verdict::retry(std::chrono::seconds(1), "not seven");
 }
 
 async::task<events::verdict> on_student_enrolled(const events::student_enrolled&, events::message_context&)
@@ -27,12 +27,12 @@ async::task<events::verdict> on_anything(events::message_context&)
 
 events::message_context context_of(std::int64_t lesson)
 {
-    events::lesson_passed e;
-    e.course_id = 1;
-    e.stepik_user_id = 2;
-    e.lesson_id = lesson;
+    events::lesson_passed event;
+    event.course_id = 1;
+    event.stepik_user_id = 2;
+    event.lesson_id = lesson;
     events::message_context out;
-    out.envelope = events::wrap("test", e);
+    out.envelope = events::wrap("test", event);
     return out;
 }
 
@@ -40,28 +40,28 @@ events::message_context context_of(std::int64_t lesson)
 
 TEST_CASE("a handler is found by queue, type and version")
 {
-    events::subscriptions s;
-    s.on<events::lesson_passed>("a", "test.on_lesson_passed", on_lesson_passed);
-    s.on<events::student_enrolled>("a", "test.on_student_enrolled", on_student_enrolled);
-    s.on_any("log", "test.on_anything", on_anything);
-    CHECK(s.queues() == std::vector<std::string>{"a", "log"});
-    REQUIRE(s.find("a", "lesson_passed", 1) != nullptr);
-    CHECK(s.find("a", "lesson_passed", 1)->handler_name == "test.on_lesson_passed");
-    CHECK(s.find("a", "lesson_passed", 2) == nullptr);
-    CHECK(s.find("a", "grant_issued", 1) == nullptr);
-    CHECK(s.find("b", "lesson_passed", 1) == nullptr);
-    CHECK(s.find("log", "whatever", 9)->handler_name == "test.on_anything");
+    events::subscriptions subs;
+    subs.on<events::lesson_passed>("a", "test.on_lesson_passed", on_lesson_passed);
+    subs.on<events::student_enrolled>("a", "test.on_student_enrolled", on_student_enrolled);
+    subs.on_any("log", "test.on_anything", on_anything);
+    CHECK(subs.queues() == std::vector<std::string>{"a", "log"});
+    REQUIRE(subs.find("a", "lesson_passed", 1) != nullptr);
+    CHECK(subs.find("a", "lesson_passed", 1)->handler_name == "test.on_lesson_passed");
+    CHECK(subs.find("a", "lesson_passed", 2) == nullptr);
+    CHECK(subs.find("a", "grant_issued", 1) == nullptr);
+    CHECK(subs.find("b", "lesson_passed", 1) == nullptr);
+    CHECK(subs.find("log", "whatever", 9)->handler_name == "test.on_anything");
 }
 
 TEST_CASE("two handlers for one event in one queue are rejected at start")
 {
-    events::subscriptions s;
-    s.on<events::lesson_passed>("a", "test.one", on_lesson_passed);
-    CHECK_THROWS_WITH(s.on<events::lesson_passed>("a", "test.two", on_lesson_passed),
+    events::subscriptions subs;
+    subs.on<events::lesson_passed>("a", "test.one", on_lesson_passed);
+    CHECK_THROWS_WITH(subs.on<events::lesson_passed>("a", "test.two", on_lesson_passed),
         "queue a has two handlers for lesson_passed.v1");
-    s.on<events::lesson_passed>("b", "test.two", on_lesson_passed);
-    s.on_any("log", "test.log", on_anything);
-    CHECK_THROWS_AS(s.on_any("log", "test.log_again", on_anything), std::logic_error);
+    subs.on<events::lesson_passed>("b", "test.two", on_lesson_passed);
+    subs.on_any("log", "test.log", on_anything);
+    CHECK_THROWS_AS(subs.on_any("log", "test.log_again", on_anything), std::logic_error);
 }
 
 TEST_CASE("a typed handler gets the event; data that do not fit are a dead letter that names the field")

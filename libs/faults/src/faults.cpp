@@ -213,7 +213,7 @@ bool fault::has_same_key(const fault& other) const
 
 bool is_key_problem(std::string_view kind)
 {
-    return kind == "stepik" || kind == "boomstream";
+    return kind == "stepik" || kind == "boomstream"; // open set
 }
 
 std::vector<fault> merge_by_key(std::vector<fault> all)

@@ -486,13 +486,13 @@ async::task<base::result<int>> client::stream(
     co_return reply->status;
 }
 
-std::string client::circuit_state(const std::string& url) const
+base::circuit_state client::circuit_state(const std::string& url) const
 {
     const auto target_url = parse_url(url);
     if (!target_url)
-        return "closed";
+        return base::circuit_state::closed;
     const auto known = impl_->hosts.find(pool_key(*target_url, destination::external, ""));
-    return known == impl_->hosts.end() ? "closed" : std::string(known->second->circuit_state());
+    return known == impl_->hosts.end() ? base::circuit_state::closed : known->second->circuit_state();
 }
 
 } // namespace coursegate::http

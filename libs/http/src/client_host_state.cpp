@@ -67,11 +67,12 @@ std::optional<host::attempt> host::begin_attempt()
     return std::optional<attempt>(std::in_place, shared_from_this(), is_open_);
 }
 
-std::string_view host::circuit_state() const
+base::circuit_state host::circuit_state() const
 {
     if (!is_open_)
-        return "closed";
-    return trial_running_ || steady_clock::now() >= open_until_ ? "trial" : "open";
+        return base::circuit_state::closed;
+    return trial_running_ || steady_clock::now() >= open_until_ ? base::circuit_state::trial
+                                                                : base::circuit_state::open;
 }
 
 void host::record_outcome(outcome result, bool was_trial)

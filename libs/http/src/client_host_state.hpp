@@ -68,7 +68,7 @@ public:
     };
     bool circuit_allows_attempt() const;
     std::optional<attempt> begin_attempt();
-    std::string_view circuit_state() const;
+    base::circuit_state circuit_state() const;
 
     // Addresses to connect to, cached briefly. If the result is empty, `why` holds the error, or is unchanged
     // when the deadline passed.

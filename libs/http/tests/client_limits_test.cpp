@@ -292,10 +292,10 @@ TEST_CASE_METHOD(
     client web(loop.get_executor(), settings);
     const auto url = stub.server.url();
 
-    CHECK(web.circuit_state(url) == "closed");
+    CHECK(web.circuit_state(url) == base::circuit_state::closed);
     for (int i = 0; i < 3; ++i)
         CHECK(send(web, get(url)).has_value());
-    CHECK(web.circuit_state(url) == "open");
+    CHECK(web.circuit_state(url) == base::circuit_state::open);
     const auto refused = send(web, get(url));
     CHECK(failed_with(refused, errc::circuit_open));
     CHECK(is_definitely_unsent(refused.error()));
@@ -303,15 +303,15 @@ TEST_CASE_METHOD(
 
     const auto wait_for_trial = [&] {
         testkit::run(loop, [&]() -> async::task<void> {
-            const bool has_happened =
-                co_await testkit::eventually_async(20s, [&] { return web.circuit_state(url) == "trial"; });
+            const bool has_happened = co_await testkit::eventually_async(
+                20s, [&] { return web.circuit_state(url) == base::circuit_state::trial; });
             CHECK(has_happened);
         });
     };
     wait_for_trial();
     CHECK(send(web, get(url)).has_value()); // the trial fails: open again at once
     CHECK(stub.requests.size() == 4);
-    CHECK(web.circuit_state(url) == "open");
+    CHECK(web.circuit_state(url) == base::circuit_state::open);
 
     wait_for_trial();
     is_well = true;
@@ -325,7 +325,7 @@ TEST_CASE_METHOD(
     });
     CHECK(replies == 1);
     CHECK(refusals == 4);
-    CHECK(web.circuit_state(url) == "closed");
+    CHECK(web.circuit_state(url) == base::circuit_state::closed);
     CHECK(send(web, get(url)).has_value());
     CHECK(metrics::render_prometheus().find("coursegate_upstream_circuit{host=\"127.0.0.1:" +
                                             std::to_string(stub.server.port())) != std::string::npos);
@@ -345,10 +345,10 @@ TEST_CASE_METHOD(fixture, "refused connections open the circuit, 429 and 4xx don
     const int codes[] = {429, 429, 429, 404, 404, 500, 200, 500, 200, 500, 500};
     stub_server stub(loop, [&](const std::string&, int n) { return status_response(codes[n - 1]); });
     for (std::size_t i = 0; i < std::size(codes); ++i) {
-        CHECK(web.circuit_state(stub.server.url()) == "closed");
+        CHECK(web.circuit_state(stub.server.url()) == base::circuit_state::closed);
         CHECK(send(web, get(stub.server.url())).has_value());
     }
-    CHECK(web.circuit_state(stub.server.url()) == "open");
+    CHECK(web.circuit_state(stub.server.url()) == base::circuit_state::open);
 }
 
 TEST_CASE_METHOD(fixture, "two upstreams at one address have separate circuits")

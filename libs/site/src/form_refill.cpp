@@ -135,7 +135,7 @@ std::optional<std::size_t> find_control(const tag_list& tags, tag_range form, co
 void move_error_to_control(tag_list& tags, tag_range form, std::optional<std::size_t> control)
 {
     const auto is_error = [](const html_tag& t) {
-        return t.get("class") == "error" && t.get("role") == "alert";
+        return t.get("class") == "error" && t.get("role") == "alert"; // open set
     };
     const auto index = static_cast<std::size_t>(std::ranges::find_if(tags, is_error) - tags.begin());
     if (index == tags.size() || (!control && form.contains(index)))

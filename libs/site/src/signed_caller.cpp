@@ -56,7 +56,7 @@ base::uuid id_of(const std::string& text)
 nlohmann::json json_of(const auth_state& state)
 {
     nlohmann::json out;
-    out["by"] = state.signed_in_by;
+    out["by"] = state.signed_in_by ? base::name_of(*state.signed_in_by) : "";
     out["at"] = to_microseconds(state.signed_in_at);
     out["has_factor"] = state.has_factor;
     out["now"] = to_microseconds(state.now);
@@ -68,7 +68,8 @@ nlohmann::json json_of(const auth_state& state)
 auth_state parse_auth_state(const nlohmann::json& object)
 {
     auth_state out;
-    out.signed_in_by = object.at("by").get<std::string>();
+    if (const auto word = object.at("by").get<std::string>(); !word.empty())
+        out.signed_in_by = base::find_enum_or_fallback<sign_in_kind>(word);
     out.signed_in_at = from_microseconds(object.at("at").get<std::int64_t>());
     out.has_factor = object.at("has_factor").get<bool>();
     out.now = from_microseconds(object.at("now").get<std::int64_t>());

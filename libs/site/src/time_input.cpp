@@ -43,7 +43,7 @@ time_input to_time_input(base::time_point time, const std::string& time_zone)
     cctz::load_time_zone(time_zone, &zone);
     time_input out{cctz::format(local_time_format, time, zone), time_zone, {}};
     if (const auto found = look_up_local_time(out); found && found->kind == civil_lookup::REPEATED)
-        out.repeat = time < found->trans ? "first" : "second";
+        out.repeat = time < found->trans ? time_occurrence::first : time_occurrence::second;
     return out;
 }
 
@@ -57,11 +57,10 @@ base::time_point validate_time_input(const time_input& entered_time, const std::
         throw validation_error(field,
             msg("This time is skipped when the clocks go forward for daylight saving time. Select another "
                 "time."));
-    if (found->kind == civil_lookup::REPEATED && entered_time.repeat != "first" &&
-        entered_time.repeat != "second")
+    if (found->kind == civil_lookup::REPEATED && !entered_time.repeat)
         throw validation_error(field,
             msg("This time occurs twice because the clocks go back that night. Select the one you mean."));
-    return entered_time.repeat == "second" ? found->post : found->pre;
+    return entered_time.repeat == time_occurrence::second ? found->post : found->pre;
 }
 
 base::time_point add_calendar_days(base::time_point time, int days, const std::string& time_zone)
@@ -103,8 +102,10 @@ nlohmann::json time_choices(const texts::localizer& tr, const time_input& entere
         add("others", entered_time.time_zone, entered_time.time_zone);
     if (const auto found = look_up_local_time(entered_time); found && found->kind == civil_lookup::REPEATED) {
         out["is_repeated"] = true;
-        for (const auto& [which, t] : {std::pair("first", found->pre), std::pair("second", found->post)})
-            out[which] = {{"zone", format_time_zone(tr, entered_time.time_zone, t)},
+        for (const auto& [which, t] :
+            {std::pair(time_occurrence::first, found->pre), std::pair(time_occurrence::second, found->post)})
+            out[std::string(base::name_of(which))] = {
+                {"zone", format_time_zone(tr, entered_time.time_zone, t)},
                 {"is_chosen", entered_time.repeat == which}};
     }
     return out;

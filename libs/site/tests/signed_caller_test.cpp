@@ -33,7 +33,7 @@ caller caller_to_sign()
     out.viewer.api_key_id = base::parse_uuid("018f3c6e-7a1b-7c22-9d1e-0a4b5c6d7e91").value();
     out.viewer.via_daemon = "telegram-bot";
     out.viewer.on_behalf_of = "boris@example.org";
-    out.viewer.auth = {"password", noon - 5min, noon - 4min, true, noon};
+    out.viewer.auth = {site::sign_in_kind::password, noon - 5min, noon - 4min, true, noon};
     out.address = "203.0.113.7";
     out.request_id = "r-1";
     return out;
@@ -60,6 +60,7 @@ TEST_CASE("a signed caller carries everything that pages and permissions need")
     CHECK(sign_caller(signing_token, post, *read, noon) == sample_signed_header());
     CHECK(read->viewer.email == "anna@example.org");
     CHECK(read->viewer.first_name == "Анна");
+    CHECK(read->viewer.auth.signed_in_by == site::sign_in_kind::password);
     CHECK(read->viewer.auth.signed_in_at == noon - 5min);
     CHECK(read->address == "203.0.113.7");
     CHECK(rights_of(read->viewer).can_edit(247644));

@@ -166,9 +166,9 @@ void grant_own_schemas(transaction& tx, const std::string& role, const slice& de
             const auto relation = db::get<std::string>(row, "relname");
             const auto kind = db::get<std::string>(row, "relkind");
             const char* rights = "select, insert, update, delete";
-            if (kind == "S")
+            if (kind == "S") // provider's word
                 rights = "usage, select";
-            else if (kind == "v" || kind == "m" || relation == "schema_migrations")
+            else if (kind == "v" || kind == "m" || relation == "schema_migrations") // provider's word
                 rights = "select";
             else if (std::find(declared.append_only.begin(), declared.append_only.end(),
                          schema + "." + relation) != declared.append_only.end())

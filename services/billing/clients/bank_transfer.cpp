@@ -44,7 +44,7 @@ async::task<refund_response> bank_transfer::refund(const provider_account&, cons
 {
     refund_response out;
     out.transition = refund_trigger::refused;
-    out.detail = "manual";
+    out.detail = manual_refund_detail;
     co_return out;
 }
 

@@ -9,7 +9,7 @@ namespace coursegate::billing {
 class bank_transfer final : public provider
 {
 public:
-    std::string_view name() const override { return "transfer"; }
+    provider_kind kind() const override { return provider_kind::transfer; }
     bool supports_currency(currency currency) const override;
     std::chrono::minutes payment_window() const override { return std::chrono::hours(72); }
 

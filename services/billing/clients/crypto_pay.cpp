@@ -189,7 +189,7 @@ async::task<refund_response> crypto_pay::refund(
     refund_response out;
     if (!request.payment.telegram_id) {
         out.transition = refund_trigger::refused;
-        out.detail = "manual";
+        out.detail = manual_refund_detail;
         co_return out;
     }
     if (request.is_retry) {

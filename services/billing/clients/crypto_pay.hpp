@@ -22,7 +22,7 @@ class crypto_pay final : public provider
 public:
     crypto_pay(http::client& web, std::string url); // CRYPTO_PAY_URL
 
-    std::string_view name() const override { return "crypto_pay"; }
+    provider_kind kind() const override { return provider_kind::crypto_pay; }
     bool supports_currency(currency currency) const override
     {
         return currency == currency::usdt || currency == currency::ton;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "domain/money.hpp"
+#include "domain/provider_kind.hpp"
 #include "domain/state_machines.hpp"
 
 #include "coursegate/async/task.hpp"
@@ -52,7 +53,7 @@ struct provider_account
 {
     base::uuid account_id{};
     base::uuid seller_id{};
-    std::string provider;    // "yookassa"
+    provider_kind provider{};
     nlohmann::json settings; // not secret; strings: {"shop_id": "…", "tax_system": "2", "vat_code": "1"}
     base::secret secret;
     std::string webhook_token;     // part of the URL to which the provider posts its webhooks
@@ -138,12 +139,15 @@ struct refund_request
     bool has_new_email = false;          // the payment's receipt went to another address
 };
 
+// The `detail` of a refund that the provider cannot make, so the seller must.
+inline constexpr std::string_view manual_refund_detail = "manual";
+
 struct refund_response
 {
     bool is_known = true;
     std::optional<refund_trigger> transition{};
     std::string provider_object_id{};
-    std::string detail{}; // "by_hand": the provider can't refund automatically
+    std::string detail{};
     std::string last_error{};
     std::optional<base::time_point> next_poll_at{};
     receipt_status receipt = receipt_status::fine;
@@ -215,7 +219,7 @@ class provider
 public:
     virtual ~provider() = default;
 
-    virtual std::string_view name() const = 0; // "yookassa"
+    virtual provider_kind kind() const = 0;
     virtual bool supports_currency(currency currency) const = 0;
     virtual std::chrono::minutes payment_window()
         const = 0; // how long an order stays open for the buyer's money

@@ -26,7 +26,7 @@ class stripe final : public provider
 public:
     stripe(http::client& web, std::string url); // STRIPE_URL
 
-    std::string_view name() const override { return "stripe"; }
+    provider_kind kind() const override { return provider_kind::stripe; }
     bool supports_currency(currency currency) const override;
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(60); }
 

@@ -235,7 +235,7 @@ void add_to_transaction_page(transaction_page& page, const nlohmann::json& objec
     const auto intent = payment_intent_id(object);
     if (intent.empty()) // the seller's other business, such as an invoice
         return;
-    if (kind == "checkout.session" &&
+    if (kind == "checkout.session" &&                          // provider's word
         fields::json_text(object, "payment_status") == "paid") // provider's word
         page.payments.push_back({intent, fields::json_text(object, "client_reference_id"),
             payment_state::succeeded, parse_cents(object, "amount_total"), parse_created_at(object), id});
@@ -245,7 +245,7 @@ void add_to_transaction_page(transaction_page& page, const nlohmann::json& objec
         page.refunds.push_back({id, intent, parse_cents(object, "amount"), parse_created_at(object),
             refund_id.has_value() ? std::optional(*refund_id) : std::nullopt});
     }
-    else if (kind == "dispute")
+    else if (kind == "dispute") // provider's word
         page.disputes.push_back({id, intent, parse_cents(object, "amount"), parse_dispute_status(status),
             fields::json_text(object, "reason")});
 }

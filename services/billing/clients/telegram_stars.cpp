@@ -118,7 +118,7 @@ async::task<refund_response> stars::refund(const provider_account&, const refund
     }
     else if (!charge || charge->refused_request == request.provider_idempotency_key) {
         out.transition = refund_trigger::refused;
-        out.detail = charge ? charge->refusal : "manual";
+        out.detail = charge ? charge->refusal : std::string(manual_refund_detail);
     }
     co_return out;
 }

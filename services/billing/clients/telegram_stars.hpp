@@ -15,7 +15,7 @@ class stars final : public provider
 public:
     explicit stars(db::pool& db) : db_(db) {}
 
-    std::string_view name() const override { return "stars"; }
+    provider_kind kind() const override { return provider_kind::stars; }
     bool supports_currency(currency currency) const override { return currency == currency::stars; }
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(30); }
 

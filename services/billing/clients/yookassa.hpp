@@ -24,7 +24,7 @@ class yookassa final : public provider
 public:
     yookassa(http::client& web, std::string url); // YOOKASSA_URL
 
-    std::string_view name() const override { return "yookassa"; }
+    provider_kind kind() const override { return provider_kind::yookassa; }
     bool supports_currency(currency currency) const override { return currency == currency::rub; }
     std::chrono::minutes payment_window() const override { return std::chrono::minutes(30); }
 

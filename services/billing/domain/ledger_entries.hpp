@@ -12,17 +12,20 @@
 
 #include "domain/money.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace coursegate::billing {
 
+// Column: billing.ledger.account.
+BOOST_DEFINE_ENUM_CLASS(ledger_account, provider, buyer, sales, fees, disputes)
+
 struct ledger_entry
 {
-    std::string_view account;
+    ledger_account account{};
     std::int64_t parts = 0;
 };
 

@@ -5,7 +5,7 @@ namespace {
 
 struct provider_limits
 {
-    std::string_view provider;
+    provider_kind provider;
     base::currency currency;
     std::int64_t min_amount, max_amount; // in the currency's minor unit
 };
@@ -14,17 +14,19 @@ struct provider_limits
 // vendors' usual limits. The rest are estimates that were not tried at the real services: YooKassa's maximum (a
 // contract may set less), Stripe's minimum in UAH, Crypto Pay's range and the maximum of Stars.
 constexpr provider_limits known_limits[] = {
-    {"yookassa", currency::rub, 1'00, 700'000'00}, {"stripe", currency::usd, 50, 999'999'99},
-    {"stripe", currency::eur, 50, 999'999'99},
-    {"stripe", currency::uah, 30'00, 999'999'99}, // must be worth 50 cents when Stripe converts the amount
-    {"crypto_pay", currency::usdt, 10'000, 25'000'000'000},        // 0.01 to 25,000
-    {"crypto_pay", currency::ton, 10'000'000, 10'000'000'000'000}, // 0.01 to 10,000
-    {"stars", currency::stars, 1, 100'000}, // the view v_star_offers repeats the maximum
+    {provider_kind::yookassa, currency::rub, 1'00, 700'000'00},
+    {provider_kind::stripe, currency::usd, 50, 999'999'99},
+    {provider_kind::stripe, currency::eur, 50, 999'999'99},
+    {provider_kind::stripe, currency::uah, 30'00,
+        999'999'99}, // must be worth 50 cents when Stripe converts the amount
+    {provider_kind::crypto_pay, currency::usdt, 10'000, 25'000'000'000},        // 0.01 to 25,000
+    {provider_kind::crypto_pay, currency::ton, 10'000'000, 10'000'000'000'000}, // 0.01 to 10,000
+    {provider_kind::stars, currency::stars, 1, 100'000}, // the view v_star_offers repeats the maximum
 };
 
 } // namespace
 
-std::optional<amount_limits> payment_limits_of(std::string_view provider, currency currency)
+std::optional<amount_limits> payment_limits_of(provider_kind provider, currency currency)
 {
     for (const auto& l : known_limits)
         if (l.provider == provider && l.currency == currency)
@@ -32,7 +34,7 @@ std::optional<amount_limits> payment_limits_of(std::string_view provider, curren
     return std::nullopt;
 }
 
-bool is_within_limits(std::string_view provider, const money& amount)
+bool is_within_limits(provider_kind provider, const money& amount)
 {
     const auto l = payment_limits_of(provider, amount.currency);
     return !l || (amount.parts >= l->min_amount.parts && amount.parts <= l->max_amount.parts);

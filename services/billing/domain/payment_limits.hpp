@@ -2,9 +2,9 @@
 #pragma once
 
 #include "domain/money.hpp"
+#include "domain/provider_kind.hpp"
 
 #include <optional>
-#include <string_view>
 
 namespace coursegate::billing {
 
@@ -14,10 +14,10 @@ struct amount_limits
     money max_amount; // both bounds are inclusive
 };
 
-// Nothing: the provider ("yookassa") has no limits in this currency, as a bank transfer has none.
-std::optional<amount_limits> payment_limits_of(std::string_view provider, currency currency);
+// Nothing: the provider has no limits in this currency, as a bank transfer has none.
+std::optional<amount_limits> payment_limits_of(provider_kind provider, currency currency);
 
-bool is_within_limits(std::string_view provider, const money& amount);
+bool is_within_limits(provider_kind provider, const money& amount);
 
 // The largest custom amount for any payment method: a million of the currency.
 money max_custom_amount(currency currency);

@@ -118,25 +118,34 @@ renewal_step decide_payment(const renewal_state& state)
 
 } // namespace
 
-bool provider_can_renew(std::string_view provider)
+bool provider_can_renew(provider_kind provider)
 {
-    return provider == "yookassa" || provider == "stripe" || provider == "stars";
+    switch (provider) {
+    case provider_kind::yookassa:
+    case provider_kind::stripe:
+    case provider_kind::stars:
+        return true;
+    case provider_kind::crypto_pay:
+    case provider_kind::transfer:
+        break;
+    }
+    return false;
 }
 
 bool can_renew(
-    std::string_view provider, std::string_view term, const money& regular_price, const money& first_price)
+    provider_kind provider, billing::term term, const money& regular_price, const money& first_price)
 {
     if (!provider_can_renew(provider) || first_price.parts <= 0 || !is_within_limits(provider, regular_price))
         return false;
-    if (provider == "stars")
-        return term == "month" && first_price == regular_price &&
+    if (provider == provider_kind::stars)
+        return term == term::month && first_price == regular_price &&
                regular_price.parts <= max_star_subscription_price;
-    return term == "month" || term == "year";
+    return is_renewable_term(term);
 }
 
 charge_status classify_decline(std::string_view detail)
 {
-    if (detail == "permission_revoked")
+    if (detail == "permission_revoked") // provider's word
         return charge_status::revoked;
     return std::ranges::count(temporary_declines, detail) > 0 ? charge_status::declined
                                                               : charge_status::declined_permanently;

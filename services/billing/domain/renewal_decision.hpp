@@ -9,6 +9,8 @@
 
 #include "domain/money.hpp"
 #include "domain/period_usability.hpp"
+#include "domain/provider_kind.hpp"
+#include "domain/term.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/enums.hpp"
@@ -28,12 +30,12 @@ inline constexpr std::chrono::hours min_notice{24};
 inline constexpr std::chrono::hours max_rejection_time{24};
 inline constexpr std::chrono::days star_period{30}; // the only one that the Bot API accepts
 
-bool provider_can_renew(std::string_view provider); // "yookassa", "stripe", "stars"
+bool provider_can_renew(provider_kind provider);
 
-// Whether a purchase for `term` ("month", "year") can renew at `regular_price` after a first payment of `first_price`.
+// Whether a purchase for `term` can renew at `regular_price` after a first payment of `first_price`.
 // Telegram repeats the first amount every 30 days, up to 10,000 Stars.
 bool can_renew(
-    std::string_view provider, std::string_view term, const money& regular_price, const money& first_price);
+    provider_kind provider, billing::term term, const money& regular_price, const money& first_price);
 
 // Column: billing.subscriptions.cancel_reason.
 enum class cancel_reason

@@ -66,16 +66,16 @@ void payment_worker::wake() const
         loop->wake();
 }
 
-provider* payment_worker::provider_by_name(std::string_view name) const
+provider* payment_worker::provider_of(provider_kind kind) const
 {
     const auto found =
-        std::find_if(all_.begin(), all_.end(), [&](const auto& p) { return p->name() == name; });
+        std::find_if(all_.begin(), all_.end(), [&](const auto& p) { return p->kind() == kind; });
     return found == all_.end() ? nullptr : found->get();
 }
 
-const provider* payment_worker::find_provider(std::string_view name) const
+const provider* payment_worker::find_provider(provider_kind kind) const
 {
-    return provider_by_name(name);
+    return provider_of(kind);
 }
 
 // ---- Payments ----
@@ -106,10 +106,11 @@ async::task<std::chrono::microseconds> payment_worker::process_due_payments()
 // minute, and retries with the same key or reads the payment's state.
 async::task<void> payment_worker::poll_payment(payment_ptr due)
 {
-    auto* by = provider_by_name(due->account.provider);
+    auto* by = provider_of(due->account.provider);
     if (!by) {
-        log::error("payment uses an unknown provider",
-            {{"provider", due->account.provider}, {"payment", base::to_string(due->request.payment_id)}});
+        log::error(
+            "payment uses an unknown provider", {{"provider", base::name_of(due->account.provider)},
+                                                    {"payment", base::to_string(due->request.payment_id)}});
         co_return;
     }
     payment_response response;
@@ -121,8 +122,8 @@ async::task<void> payment_worker::poll_payment(payment_ptr due)
         response = co_await by->create_payment(due->account, due->request);
     if (!response.is_known)
         log::warning("payment status is unknown, will retry",
-            {{"provider", due->account.provider}, {"payment", base::to_string(due->request.payment_id)},
-                {"detail", response.detail}});
+            {{"provider", base::name_of(due->account.provider)},
+                {"payment", base::to_string(due->request.payment_id)}, {"detail", response.detail}});
     co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *due, response); });
 }
 
@@ -195,7 +196,7 @@ async::task<payment_response> payment_worker::charge_once(provider& by, payment_
 // After a crash at any point the token is due again, and revoking it twice is harmless.
 async::task<void> payment_worker::release_method(std::shared_ptr<const due_release> due)
 {
-    auto* by = provider_by_name(due->account.provider);
+    auto* by = provider_of(due->account.provider);
     if (!by)
         co_return;
     const bool is_released = co_await by->release_saved_method(due->account, due->token);
@@ -225,17 +226,18 @@ async::task<std::chrono::microseconds> payment_worker::process_due_refunds()
 // A crash at any point is handled as for payments, see poll_payment().
 async::task<void> payment_worker::send_refund(refund_ptr due)
 {
-    auto* by = provider_by_name(due->account.provider);
+    auto* by = provider_of(due->account.provider);
     if (!by) {
-        log::error("refund uses an unknown provider",
-            {{"provider", due->account.provider}, {"refund", base::to_string(due->request.refund_id)}});
+        log::error(
+            "refund uses an unknown provider", {{"provider", base::name_of(due->account.provider)},
+                                                   {"refund", base::to_string(due->request.refund_id)}});
         co_return;
     }
     const auto response = co_await by->refund(due->account, due->request);
     if (!response.is_known)
         log::warning("refund status is unknown, will retry",
-            {{"provider", due->account.provider}, {"refund", base::to_string(due->request.refund_id)},
-                {"detail", response.detail}});
+            {{"provider", base::name_of(due->account.provider)},
+                {"refund", base::to_string(due->request.refund_id)}, {"detail", response.detail}});
     co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *due, response); });
 }
 
@@ -266,13 +268,13 @@ async::task<void> payment_worker::fetch_reversals(std::shared_ptr<const due_reve
 {
     std::optional<transaction_page> listed;
     try {
-        if (auto* by = provider_by_name(due->account.provider))
+        if (auto* by = provider_of(due->account.provider))
             listed = co_await by->list_reversals(due->account, due->payment);
     }
     catch (const base::dependency_down& error) {
         log::warning("could not fetch refunds and disputes from the provider, will retry",
-            {{"provider", due->account.provider}, {"payment", base::to_string(due->payment.payment_id)},
-                {"detail", error.what()}});
+            {{"provider", base::name_of(due->account.provider)},
+                {"payment", base::to_string(due->payment.payment_id)}, {"detail", error.what()}});
     }
     co_await db_.transact([&](db::transaction& tx) { record_reversals(tx, *due, listed); });
 }
@@ -306,7 +308,7 @@ async::task<std::chrono::microseconds> payment_worker::process_due_receipts()
 async::task<void> payment_worker::send_final_receipt(std::shared_ptr<const due_receipt> due)
 {
     receipt_response response;
-    if (auto* by = provider_by_name(due->account.provider))
+    if (auto* by = provider_of(due->account.provider))
         response = co_await by->issue_final_receipt(due->account, due->payment);
     co_await db_.transact([&](db::transaction& tx) { record_provider_response(tx, *due, response); });
 }
@@ -314,7 +316,7 @@ async::task<void> payment_worker::send_final_receipt(std::shared_ptr<const due_r
 async::task<void> payment_worker::poll_receipt_status(std::shared_ptr<const receipt_check> due)
 {
     auto status = receipt_status::pending;
-    if (auto* by = provider_by_name(due->account.provider))
+    if (auto* by = provider_of(due->account.provider))
         status = co_await by->fetch_receipt_status(
             due->account, due->receipt.provider_object_id, due->receipt.is_for_refund());
     co_await db_.transact(
@@ -325,7 +327,7 @@ async::task<void> payment_worker::poll_receipt_status(std::shared_ptr<const rece
 
 async::task<void> payment_worker::verify_and_save_account(site::actor by, account_input input)
 {
-    auto* provider = provider_by_name(input.provider);
+    auto* provider = provider_of(input.provider);
     if (!provider)
         throw site::not_found("Unknown payment provider.", "provider");
     verified_account verified;
@@ -377,7 +379,7 @@ async::task<void> payment_worker::refresh_account_mode(provider& by, const provi
 {
     const auto report = [&](const std::exception& error) {
         log::info("could not read the mode of a payment account",
-            {{"provider", account.provider}, {"detail", error.what()}});
+            {{"provider", base::name_of(account.provider)}, {"detail", error.what()}});
     };
     try {
         const auto mode = co_await by.verify_account(account);
@@ -399,7 +401,7 @@ async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
         co_await db_.transact([&](db::transaction& tx) { return claim_due_reconciliation(tx, keys_); });
     if (!due)
         co_return 30s;
-    auto* by = provider_by_name(due->account.provider);
+    auto* by = provider_of(due->account.provider);
     if (!by)
         co_return 0s;
     co_await refresh_account_mode(*by, due->account);
@@ -416,7 +418,7 @@ async::task<std::chrono::microseconds> payment_worker::reconcile_payments()
     }
     catch (const base::dependency_down& error) {
         log::warning("could not reconcile payments with the provider, will retry in an hour",
-            {{"provider", due->account.provider}, {"detail", error.what()}});
+            {{"provider", base::name_of(due->account.provider)}, {"detail", error.what()}});
         co_return 0s;
     }
     if (!page.is_supported)

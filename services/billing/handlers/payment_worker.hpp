@@ -49,7 +49,7 @@ public:
 
     void wake() const; // looks for all kinds of due work now
 
-    const provider* find_provider(std::string_view name) const;
+    const provider* find_provider(provider_kind kind) const;
     const providers& all_providers() const { return all_; }
 
     std::string_view name() const override { return "payments"; }
@@ -80,7 +80,7 @@ private:
     async::task<void> send_final_receipt(std::shared_ptr<const due_receipt> due);
     async::task<void> poll_receipt_status(std::shared_ptr<const receipt_check> due);
     async::task<void> refresh_account_mode(provider& by, const provider_account& account);
-    provider* provider_by_name(std::string_view name) const;
+    provider* provider_of(provider_kind kind) const;
 
     async::executor executor_;
     db::pool& db_;

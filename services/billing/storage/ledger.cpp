@@ -10,7 +10,7 @@ namespace {
 
 constexpr db::statement insert_entries{"billing.insert_entries", R"(
     insert into billing.ledger (transaction_key, account, seller_id, provider, currency, amount, order_id)
-    select $1, account, $2, case when account = 'provider' then nullif($3, '') end, $4, amount, $5
+    select $1, account, $2, case when account = 'provider' then $3::text end, $4, amount, $5
     from unnest($6::text[], $7::bigint[]) as entries(account, amount)
     on conflict (transaction_key, account) do nothing)"};
 
@@ -103,13 +103,13 @@ int known_imbalance_count(db::transaction& tx)
 
 } // namespace
 
-void post_to_ledger(db::transaction& tx, const ledger_order& order, const std::string& provider,
+void post_to_ledger(db::transaction& tx, const ledger_order& order, std::optional<provider_kind> provider,
     const ledger_transaction& posting)
 {
     std::vector<std::string> accounts;
     std::vector<std::int64_t> amounts;
     for (const auto& e : posting.entries) {
-        accounts.emplace_back(e.account);
+        accounts.emplace_back(base::name_of(e.account));
         amounts.push_back(e.parts);
     }
     tx.exec_deferred(insert_entries, posting.key, order.seller_id, provider, to_string(posting.currency),

@@ -3,10 +3,11 @@
 #pragma once
 
 #include "domain/ledger_entries.hpp"
+#include "domain/provider_kind.hpp"
 
 #include "coursegate/db/pool.hpp"
 
-#include <string>
+#include <optional>
 
 namespace coursegate::billing {
 
@@ -18,7 +19,7 @@ struct ledger_order
 
 // Stores the ledger transaction unless it was booked before. `provider` goes into the entry of the account
 // 'provider'.
-void post_to_ledger(db::transaction& tx, const ledger_order& order, const std::string& provider,
+void post_to_ledger(db::transaction& tx, const ledger_order& order, std::optional<provider_kind> provider,
     const ledger_transaction& posting);
 
 // Checks orders against their payments, refunds and ledger transactions: orders with new entries since the last check,

@@ -28,11 +28,11 @@ constexpr db::statement select_open_change{"billing.select_open_change", R"(
 
 } // namespace
 
-std::vector<std::string> list_saving_providers(db::transaction& tx, const order& order)
+std::vector<provider_kind> list_saving_providers(db::transaction& tx, const order& order)
 {
     if (!order.has_renewal_consent)
         return {};
-    return db::column<std::string>(
+    return db::column<provider_kind>(
         tx.exec(select_saving_providers, order.seller_id, order.subscription_id), "provider");
 }
 
@@ -55,10 +55,10 @@ method_change_offer load_method_change_offer(db::transaction& tx, const subscrip
 }
 
 std::optional<payment> begin_method_change(
-    db::transaction& tx, const base::uuid& subscription_id, int period, const std::string& provider)
+    db::transaction& tx, const base::uuid& subscription_id, int period, std::optional<provider_kind> provider)
 {
     const auto offer = load_method_change_offer(tx, load_subscription_for_update(tx, subscription_id));
-    if (offer.period != period || std::ranges::count(offer.providers, provider) == 0)
+    if (offer.period != period || !provider || std::ranges::count(offer.providers, *provider) == 0)
         return std::nullopt;
     return find_or_create_payment(tx, open_next_period(tx, subscription_id), provider);
 }

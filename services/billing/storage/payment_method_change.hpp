@@ -11,19 +11,19 @@ namespace coursegate::billing {
 
 // The providers that save the method which pays this order. A seller who stops offering renewal keeps it for
 // existing subscribers.
-std::vector<std::string> list_saving_providers(db::transaction& tx, const order& order);
+std::vector<provider_kind> list_saving_providers(db::transaction& tx, const order& order);
 
 struct method_change_offer
 {
-    int period = 0;                       // the one that would be paid
-    std::vector<std::string> providers{}; // empty: the method cannot be changed now
+    int period = 0;                         // the one that would be paid
+    std::vector<provider_kind> providers{}; // empty: the method cannot be changed now
 };
 method_change_offer load_method_change_offer(db::transaction& tx, const subscription& subscription);
 
 // Returns the payment that the buyer is to make; the same one for a repeated call. Nothing if `period` or `provider`
 // is no longer offered, because the automatic charge has come first, for example.
-std::optional<payment> begin_method_change(
-    db::transaction& tx, const base::uuid& subscription_id, int period, const std::string& provider);
+std::optional<payment> begin_method_change(db::transaction& tx, const base::uuid& subscription_id, int period,
+    std::optional<provider_kind> provider);
 
 // Whether the buyer may be on the provider's page for such a payment. The automatic charge waits meanwhile.
 bool is_method_change_under_way(db::transaction& tx, const base::uuid& subscription_id);

@@ -118,32 +118,28 @@ payment read_payment(const pqxx::row& row)
 
 } // namespace
 
-std::vector<std::string> list_payment_methods(
+std::vector<provider_kind> list_payment_methods(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, currency currency)
 {
-    return db::column<std::string>(
+    return db::column<provider_kind>(
         tx.exec(select_methods, seller_id, to_string(currency), buyer), "provider");
 }
 
-std::vector<std::string> list_payment_methods(
+std::vector<provider_kind> list_payment_methods(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, const money& amount)
 {
     auto out = list_payment_methods(tx, seller_id, buyer, amount.currency);
-    std::erase_if(out, [&](const std::string& provider) { return !is_within_limits(provider, amount); });
+    std::erase_if(out, [&](provider_kind provider) { return !is_within_limits(provider, amount); });
     return out;
 }
 
-std::vector<std::string> providers_in_test_mode(db::transaction& tx, const base::uuid& seller_id)
+std::vector<provider_kind> providers_in_test_mode(db::transaction& tx, const base::uuid& seller_id)
 {
-    return db::column<std::string>(tx.exec(select_test_providers, seller_id), "provider");
+    return db::column<provider_kind>(tx.exec(select_test_providers, seller_id), "provider");
 }
 
-bool provider_needs_email(std::string_view provider)
-{
-    return provider == "yookassa";
-}
-
-payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, const std::string& method)
+payment find_or_create_payment(
+    db::transaction& tx, const base::uuid& order_id, std::optional<provider_kind> method)
 {
     const auto order = load_order_for_update(tx, order_id);
     const auto missing = amount_due(tx, order);
@@ -151,13 +147,13 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
         throw validation_error("payment_method", msg("No payment is due for this order."));
     const auto found =
         tx.exec(select_method, order.seller_id, to_string(missing.currency), method, order.user_id, order_id);
-    if (found.empty())
+    if (!method || found.empty())
         throw validation_error("payment_method", msg("The seller does not accept this payment method."));
-    if (order.holds_seats && is_slow_payment_method(method))
+    if (order.holds_seats && is_slow_payment_method(*method))
         throw validation_error("payment_method",
             msg("Your seat reservation would expire before a bank transfer arrives. Select another payment "
                 "method."));
-    if (!is_within_limits(method, missing))
+    if (!is_within_limits(*method, missing))
         throw validation_error("payment_method", msg("This payment method cannot be used to pay {amount}."),
             {{"amount", format_money_neutral(missing)}});
     const auto account_id = db::get<base::uuid>(found[0], "account_id");
@@ -173,11 +169,11 @@ payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, 
     check_payment_quota(tx, order_id);
     const auto id = base::new_uuid();
     tx.exec(insert_payment, id, order_id, account_id, to_string(missing.currency), missing.parts,
-        base::new_uuid(), is_test, std::ranges::count(list_saving_providers(tx, order), method) > 0);
+        base::new_uuid(), is_test, std::ranges::count(list_saving_providers(tx, order), *method) > 0);
     return read_payment(tx.exec(select_payment, id)[0]);
 }
 
-void create_first_payment(db::transaction& tx, const base::uuid& order_id, const std::string& method)
+void create_first_payment(db::transaction& tx, const base::uuid& order_id, provider_kind method)
 {
     tx.exec_deferred(insert_first_payment, base::new_uuid(), order_id, method);
 }

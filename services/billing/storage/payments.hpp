@@ -25,7 +25,7 @@ struct payment
 {
     base::uuid payment_id{};
     base::uuid order_id{};
-    std::string provider;
+    provider_kind provider{};
     money amount;
     payment_state state = payment_state::pending;
     std::string pay_url;              // where the buyer pays, or
@@ -37,26 +37,26 @@ struct payment
     bool is_automatic = false; // a charge of a saved method
 };
 
-// The providers through which a seller accepts this currency from `buyer`: "yookassa", "transfer". Accounts
+// The providers through which a seller accepts this currency from `buyer`. Accounts
 // in test mode are left out, except for the seller's staff. `buyer` is nil for a visitor who is not signed in.
-std::vector<std::string> list_payment_methods(
+std::vector<provider_kind> list_payment_methods(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, currency currency);
 // Of those, the providers that take this amount (domain/payment_limits.hpp).
-std::vector<std::string> list_payment_methods(
+std::vector<provider_kind> list_payment_methods(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& buyer, const money& amount);
 
 // The seller's providers that are in test mode.
-std::vector<std::string> providers_in_test_mode(db::transaction& tx, const base::uuid& seller_id);
-
-bool provider_needs_email(std::string_view provider); // the provider emails the receipt to the buyer
+std::vector<provider_kind> providers_in_test_mode(db::transaction& tx, const base::uuid& seller_id);
 
 // Creates a payment for the amount still due, or returns a pending payment with the same method and amount. Extends
-// the order's expiry to the method's payment window. Throws `request_error` naming "payment_method".
-payment find_or_create_payment(db::transaction& tx, const base::uuid& order_id, const std::string& method);
+// the order's expiry to the method's payment window. Throws `request_error` naming "payment_method", also if the buyer
+// has named no known method.
+payment find_or_create_payment(
+    db::transaction& tx, const base::uuid& order_id, std::optional<provider_kind> method);
 
 // Like find_or_create_payment, for a new order. Does nothing if the order is paid, or if the
 // seller does not accept this method.
-void create_first_payment(db::transaction& tx, const base::uuid& order_id, const std::string& method);
+void create_first_payment(db::transaction& tx, const base::uuid& order_id, provider_kind method);
 
 // The payment that the buyer has chosen last comes first.
 std::vector<payment> list_order_payments(db::transaction& tx, const base::uuid& order_id);

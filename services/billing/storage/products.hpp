@@ -6,6 +6,7 @@
 #pragma once
 
 #include "domain/money.hpp"
+#include "domain/term.hpp"
 #include "domain/unlock_mode.hpp"
 
 #include "coursegate/base/clock.hpp"
@@ -24,17 +25,6 @@
 #include <vector>
 
 namespace coursegate::billing {
-
-// Column: billing.products.term. API: Term.
-enum class term
-{
-    forever,
-    days,
-    until,
-    month, // these two can renew automatically
-    year,
-};
-BOOST_DESCRIBE_ENUM(term, forever, days, until, month, year)
 
 // Column: billing.products.state. API: ProductState.
 BOOST_DEFINE_ENUM_CLASS(product_state, draft, on_sale, withdrawn)

@@ -66,12 +66,6 @@ int release_expired_seats(db::transaction& tx, int limit);
 // Has the open payments of these orders closed at their providers, if the orders held seats.
 void schedule_closing_payments(db::transaction& tx, const std::vector<base::uuid>& expired);
 
-// Whether the payment method takes longer than a seat is held.
-inline bool is_slow_payment_method(std::string_view provider)
-{
-    return provider == "transfer";
-}
-
 // Saves `capacity` and `shares_capacity_with` of a stored product. Throws `request_error` naming either.
 void save_capacity(db::transaction& tx, const product& product);
 

@@ -89,7 +89,7 @@ std::string hold_explanation(const subscription& subscription, const std::string
     std::string out(all.text(language, hold_cause(subscription.hold.value())));
     if (subscription.hold != hold_reason::archived)
         out.append(" ").append(all.text(language,
-            subscription.provider == "stars"
+            subscription.provider == provider_kind::stars
                 ? msg("If Telegram charges you in the meantime, we will refund the Stars.")
                 : msg("You will not be charged in the meantime, and we will notify you before payments resume.")));
     return out;

@@ -132,9 +132,9 @@ subscription load_subscription_for_update(db::transaction& tx, const base::uuid&
     return find_subscription(tx, subscription_id).value();
 }
 
-std::vector<std::string> list_renewing_providers(db::transaction& tx, const base::uuid& seller_id)
+std::vector<provider_kind> list_renewing_providers(db::transaction& tx, const base::uuid& seller_id)
 {
-    return db::column<std::string>(tx.exec(select_renewing_providers, seller_id), "provider");
+    return db::column<provider_kind>(tx.exec(select_renewing_providers, seller_id), "provider");
 }
 
 std::optional<subscription> record_paid_period(

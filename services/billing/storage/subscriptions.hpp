@@ -41,9 +41,9 @@ struct subscription
     std::int64_t course_id = 0; // the first one of its contents
     std::string email;
     std::string title;
-    std::string term; // "month", "year", or "days" for Telegram's 30
-    money amount;     // of each renewal
-    std::string provider;
+    billing::term term = billing::term::month; // `days` for Telegram's 30
+    money amount;                              // of each renewal
+    provider_kind provider{};
     bool is_test = false;
     subscription_state state = subscription_state::active;
     base::time_point created_at{};
@@ -67,7 +67,7 @@ std::vector<subscription> list_buyer_subscriptions(db::transaction& tx, const ba
 subscription load_subscription_for_update(db::transaction& tx, const base::uuid& subscription_id);
 
 // The providers with which the seller offers automatic renewal.
-std::vector<std::string> list_renewing_providers(db::transaction& tx, const base::uuid& seller_id);
+std::vector<provider_kind> list_renewing_providers(db::transaction& tx, const base::uuid& seller_id);
 
 // Call when an order with the buyer's consent has just been paid. A first order begins a subscription if its payment
 // has saved a method; a later one advances its subscription, which adopts a newly saved method. Returns the

@@ -129,7 +129,7 @@ TEST_CASE(
     storefront_fixture shop;
     const auto bob = base::to_string(shop.add_visitor("bob@example.net").user_id);
     shop.anna.session_id = base::new_uuid();
-    shop.anna.auth.signed_in_by = "code";
+    shop.anna.auth.signed_in_by = site::sign_in_kind::code;
     shop.sql(
         "insert into accounts.user_roles (user_id, role, course_id) values ('" + bob +
         "', 'author', 6);"
@@ -734,7 +734,7 @@ TEST_CASE("a failed payment shows why and can be retried; a partial payment asks
     CHECK(shop.fake_api.payments.size() == 2);
 
     const auto order_id = base::parse_uuid(purchase.substr(purchase.rfind('/') + 1)).value();
-    const auto transfer = shop.add_payment(order_id, "transfer");
+    const auto transfer = shop.add_payment(order_id, provider_kind::transfer);
     shop.poll_payment_once(transfer);
     CHECK(page_contains(shop.get_page(purchase), "Card 2200 0000 0000 0000"));
     shop.transact([&](db::transaction& tx) {

@@ -60,10 +60,11 @@ public:
             co_await server.start();
         });
         gateway.forward_to(server);
+        connect_provider(provider_kind::yookassa,
+            {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "live_key");
+        connect_provider(provider_kind::crypto_pay, {{"receipts", "nobody"}}, fake_providers::crypto_token);
         connect_provider(
-            "yookassa", {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "live_key");
-        connect_provider("crypto_pay", {{"receipts", "nobody"}}, fake_providers::crypto_token);
-        connect_provider("transfer", {{"details", "Card 2200 0000 0000 0000"}, {"receipts", "seller"}}, "");
+            provider_kind::transfer, {{"details", "Card 2200 0000 0000 0000"}, {"receipts", "seller"}}, "");
     }
     ~payments_fixture()
     {
@@ -77,7 +78,7 @@ public:
         });
     }
 
-    void connect_provider(const std::string& provider, nlohmann::json settings, const std::string& secret)
+    void connect_provider(provider_kind provider, nlohmann::json settings, const std::string& secret)
     {
         account_input input;
         input.seller_id = seller;
@@ -94,7 +95,7 @@ public:
         sql("insert into billing.prices select product_id, 'USD', 2000 from billing.products");
         account_input input;
         input.seller_id = seller;
-        input.provider = "stripe";
+        input.provider = provider_kind::stripe;
         input.settings["receipts"] = "nobody";
         input.secret = base::secret(fake_stripe::key);
         input.webhook_secret = base::secret(fake_stripe::signing_secret);
@@ -124,7 +125,7 @@ public:
         return input.order_id;
     }
 
-    payment add_payment(const base::uuid& order_id, const std::string& method)
+    payment add_payment(const base::uuid& order_id, provider_kind method)
     {
         return transact([&](db::transaction& tx) { return find_or_create_payment(tx, order_id, method); });
     }
@@ -134,7 +135,7 @@ public:
             loop, [&]() -> async::task<void> { co_await money.poll_payment_now(payment.payment_id); });
     }
     // Creates a payment and calls the provider; returns the provider's id.
-    std::string begin_payment(const base::uuid& order_id, const std::string& method)
+    std::string begin_payment(const base::uuid& order_id, provider_kind method)
     {
         const auto started = add_payment(order_id, method);
         poll_payment_once(started);
@@ -197,13 +198,14 @@ public:
                            account + "' and currency = '" + code + "'");
     }
     // The response's status.
-    int post_webhook(const std::string& provider, const fake_providers::webhook& webhook)
+    int post_webhook(provider_kind provider, const fake_providers::webhook& webhook)
     {
-        auto& path = webhook_paths_[provider];
+        const std::string name(base::name_of(provider));
+        auto& path = webhook_paths_[name];
         if (path.empty())
-            path = "/billing/webhooks/" + provider + "/" +
-                   query_value("select webhook_token from billing.provider_accounts where provider = '" +
-                               provider + "'");
+            path = "/billing/webhooks/" + name + "/" +
+                   query_value(
+                       "select webhook_token from billing.provider_accounts where provider = '" + name + "'");
         return gateway.call({}, "POST", path, webhook.body, webhook.headers).status;
     }
 

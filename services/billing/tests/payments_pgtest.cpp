@@ -14,10 +14,10 @@ TEST_CASE("a card payment is credited once, however often it is polled, and gran
 {
     payments_fixture shop;
     const auto id = shop.add_order();
-    const auto object = shop.begin_payment(id, "yookassa");
+    const auto object = shop.begin_payment(id, provider_kind::yookassa);
     const auto p = shop.transact([&](db::transaction& tx) { return list_order_payments(tx, id); }).at(0);
     CHECK(p.pay_url == "https://pay.test/" + object);
-    CHECK(shop.add_payment(id, "yookassa").payment_id == p.payment_id); // the same again
+    CHECK(shop.add_payment(id, provider_kind::yookassa).payment_id == p.payment_id); // the same again
     const auto& request = shop.fake_api.payments.at(object);
     CHECK(request["receipt_was"]["tax_system_code"] == 2);
     CHECK(request["receipt_was"]["items"][0]["vat_code"] == 1);
@@ -37,10 +37,10 @@ TEST_CASE("a card payment is credited once, however often it is polled, and gran
 TEST_CASE("a self-employed seller's receipt has no tax system and no VAT", "[payments]")
 {
     payments_fixture shop;
-    shop.connect_provider(
-        "yookassa", {{"shop_id", "100500"}, {"tax_system", "self_employed"}, {"vat_code", ""}}, "");
-    const auto& receipt =
-        shop.fake_api.payments.at(shop.begin_payment(shop.add_order(), "yookassa"))["receipt_was"];
+    shop.connect_provider(provider_kind::yookassa,
+        {{"shop_id", "100500"}, {"tax_system", "self_employed"}, {"vat_code", ""}}, "");
+    const auto& receipt = shop.fake_api.payments.at(
+        shop.begin_payment(shop.add_order(), provider_kind::yookassa))["receipt_was"];
     CHECK_FALSE(receipt.contains("tax_system_code"));
     CHECK(receipt["items"][0]["vat_code"] == 1);
     CHECK(receipt["customer"]["email"] == "buyer@example.org");
@@ -52,7 +52,8 @@ TEST_CASE("YooKassa gets a receipt only while it reports a cash register", "[pay
     const auto sends_receipt = [&] {
         shop.sql("update billing.payments set next_check_at = null");
         shop.reconcile_payments();
-        return shop.fake_api.payments.at(shop.begin_payment(shop.add_order(), "yookassa"))["receipt_was"]
+        return shop.fake_api.payments
+            .at(shop.begin_payment(shop.add_order(), provider_kind::yookassa))["receipt_was"]
             .is_object();
     };
     shop.fake_api.shop.erase("fiscalization_enabled");
@@ -67,12 +68,12 @@ TEST_CASE("test money pays no order that a buyer began while the account was liv
 {
     payments_fixture shop;
     const auto id = shop.add_order();
-    const auto object = shop.begin_payment(id, "yookassa");
+    const auto object = shop.begin_payment(id, provider_kind::yookassa);
     SECTION("the account is saved in test mode")
     {
         shop.fake_api.shop["test"] = true;
         shop.connect_provider(
-            "yookassa", {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "");
+            provider_kind::yookassa, {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "");
     }
     SECTION("only the payment says that it is a test")
     {
@@ -83,7 +84,7 @@ TEST_CASE("test money pays no order that a buyer began while the account was liv
     CHECK(shop.query_order_state(id) == "open");
     CHECK(shop.query_value("select state || ' ' || detail from billing.payments") == "failed test_mode");
     CHECK(shop.ledger_balance("provider") == "0");
-    CHECK_THROWS_AS(shop.add_payment(id, "yookassa"), site::request_error);
+    CHECK_THROWS_AS(shop.add_payment(id, provider_kind::yookassa), site::request_error);
 }
 
 TEST_CASE("Stripe: a call that always returns 500 creates one session and one refund", "[payments]")
@@ -92,19 +93,19 @@ TEST_CASE("Stripe: a call that always returns 500 creates one session and one re
     shop.enable_stripe();
     const auto id = shop.add_order(currency::usd);
     shop.stripe_api.broken_calls = 1;
-    CHECK(shop.begin_payment(id, "stripe") == "(none)");
+    CHECK(shop.begin_payment(id, provider_kind::stripe) == "(none)");
     shop.poll_payments();
     REQUIRE(shop.stripe_api.objects.size() == 1);
     CHECK(shop.query_value("select pay_url from billing.payments") == "https://checkout.test/cs_0");
 
     const auto intent = shop.stripe_api.simulate_payment("cs_0");
-    CHECK(shop.post_webhook("stripe",
+    CHECK(shop.post_webhook(provider_kind::stripe,
               shop.stripe_api.webhook_for("checkout.session.completed", "cs_0", "whsec_other")) == 403);
     shop.sql("update billing.payments set next_check_at = null"); // no polling
     SECTION("by its webhook")
     {
-        CHECK(shop.post_webhook(
-                  "stripe", shop.stripe_api.webhook_for("checkout.session.completed", "cs_0")) == 200);
+        CHECK(shop.post_webhook(provider_kind::stripe,
+                  shop.stripe_api.webhook_for("checkout.session.completed", "cs_0")) == 200);
         shop.poll_payments();
     }
     SECTION("by the hourly reconciliation")
@@ -129,10 +130,10 @@ TEST_CASE("Stripe: a call that always returns 500 creates one session and one re
 TEST_CASE("a webhook whose id the database can't store is rejected", "[payments]")
 {
     payments_fixture shop;
-    const auto object = shop.begin_payment(shop.add_order(), "yookassa");
+    const auto object = shop.begin_payment(shop.add_order(), provider_kind::yookassa);
     auto n = shop.fake_api.webhook_for(object);
     n.body.insert(n.body.find("\"id\":\"" + object) + 6, "\\u0000");
-    CHECK(shop.post_webhook("yookassa", n) == 403);
+    CHECK(shop.post_webhook(provider_kind::yookassa, n) == 403);
 }
 
 TEST_CASE("web-gateway can check whether a webhook URL is ours", "[payments]")
@@ -153,12 +154,12 @@ TEST_CASE("a lost response creates no second payment", "[payments]")
     payments_fixture shop;
     shop.fake_api.silent_calls = 1;
     const auto by_card = shop.add_order();
-    CHECK(shop.begin_payment(by_card, "yookassa") == "(none)");
+    CHECK(shop.begin_payment(by_card, provider_kind::yookassa) == "(none)");
     shop.poll_payments();
     CHECK(shop.fake_api.payments.size() == 1);
     shop.fake_api.silent_calls = 1;
     const auto by_coin = shop.add_order(currency::usdt);
-    CHECK(shop.begin_payment(by_coin, "crypto_pay") == "(none)");
+    CHECK(shop.begin_payment(by_coin, provider_kind::crypto_pay) == "(none)");
     shop.poll_payments();
     CHECK(shop.fake_api.invoices.size() == 1);
     CHECK(shop.query_value("select count(*) from billing.payments where state = 'open' and pay_url <> ''") ==
@@ -167,7 +168,7 @@ TEST_CASE("a lost response creates no second payment", "[payments]")
     // After a day the key has expired, so YooKassa's list is searched.
     shop.fake_api.silent_calls = 1;
     const auto late = shop.add_order();
-    shop.begin_payment(late, "yookassa");
+    shop.begin_payment(late, provider_kind::yookassa);
     shop.sql(
         "update billing.payments set requested_at = now() - interval '25 hours' where state = 'requested'");
     CHECK(shop.transact(oldest_unsettled_ages).payments >= std::chrono::hours(25));
@@ -181,7 +182,7 @@ TEST_CASE("a payment with a different amount is not credited until staff resolve
 {
     payments_fixture shop;
     const auto id = shop.add_order();
-    const auto object = shop.begin_payment(id, "yookassa");
+    const auto object = shop.begin_payment(id, provider_kind::yookassa);
     shop.fake_api.payments.at(object)["amount"]["value"] = "1600.00";
     shop.fake_api.simulate_payment(object);
     shop.poll_payments();
@@ -205,9 +206,9 @@ TEST_CASE("a refund is sent once, and one that can't be sent automatically waits
 {
     payments_fixture shop;
     const auto by_card = shop.add_order();
-    shop.fake_api.simulate_payment(shop.begin_payment(by_card, "yookassa"));
+    shop.fake_api.simulate_payment(shop.begin_payment(by_card, provider_kind::yookassa));
     const auto by_coin = shop.add_order(currency::usdt); // without Telegram
-    shop.fake_api.simulate_payment(shop.begin_payment(by_coin, "crypto_pay"));
+    shop.fake_api.simulate_payment(shop.begin_payment(by_coin, provider_kind::crypto_pay));
     shop.poll_payments();
     shop.fake_api.silent_calls = 1;
     for (const auto& [id, amount] : {std::pair(by_card, money{150000, currency::rub}),
@@ -241,7 +242,7 @@ TEST_CASE("a refund of a payment unknown to the provider account waits for staff
 {
     payments_fixture shop;
     const auto id = shop.add_order();
-    const auto object = shop.begin_payment(id, "yookassa");
+    const auto object = shop.begin_payment(id, provider_kind::yookassa);
     shop.fake_api.simulate_payment(object);
     shop.poll_payments();
     shop.fake_api.payments.erase(object); // the account has another shop's keys by now
@@ -260,7 +261,7 @@ TEST_CASE("a bank transfer is credited with the amount received", "[payments]")
 {
     payments_fixture shop;
     const auto id = shop.add_order();
-    shop.begin_payment(id, "transfer");
+    shop.begin_payment(id, provider_kind::transfer);
     const auto transfers =
         shop.transact([&](db::transaction& tx) { return list_pending_transfers(tx, shop.seller); });
     REQUIRE(transfers.size() == 1);
@@ -272,7 +273,7 @@ TEST_CASE("a bank transfer is credited with the amount received", "[payments]")
     };
     confirm(transfers[0].payment.payment_id, 100000);
     CHECK(shop.query_order_state(id) == "open");
-    const auto rest = shop.add_payment(id, "transfer");
+    const auto rest = shop.add_payment(id, provider_kind::transfer);
     CHECK(rest.amount.parts == 50000);
     shop.poll_payment_once(rest);
     confirm(rest.payment_id, 50000);
@@ -284,7 +285,7 @@ TEST_CASE("a refund made in the provider's dashboard is recorded once", "[paymen
 {
     payments_fixture shop;
     const auto id = shop.add_order();
-    const auto object = shop.begin_payment(id, "yookassa");
+    const auto object = shop.begin_payment(id, provider_kind::yookassa);
     shop.fake_api.simulate_payment(object);
     shop.poll_payments();
     refund_decision decision;
@@ -313,9 +314,9 @@ TEST_CASE("a key that can't be decrypted does not block other payments", "[payme
 {
     payments_fixture shop;
     const auto shut = shop.add_order(currency::usdt);
-    shop.begin_payment(shut, "crypto_pay");
+    shop.begin_payment(shut, provider_kind::crypto_pay);
     const auto id = shop.add_order();
-    shop.fake_api.simulate_payment(shop.begin_payment(id, "yookassa"));
+    shop.fake_api.simulate_payment(shop.begin_payment(id, provider_kind::yookassa));
     shop.sql(
         "update billing.provider_accounts set secret_ciphertext = '\\x0102' where provider = 'crypto_pay'");
     shop.poll_payments();
@@ -331,13 +332,13 @@ TEST_CASE("a working key resumes the payments and refunds that waited for it", "
             "update billing.provider_accounts set secret_ciphertext = '\\x0102' where provider = 'yookassa'");
         shop.poll_payments();
         shop.sql("update billing." + table + " set next_check_at = now() + interval '1 hour'");
-        shop.connect_provider(
-            "yookassa", {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "live_key");
+        shop.connect_provider(provider_kind::yookassa,
+            {{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", "1"}}, "live_key");
         REQUIRE(shop.query_value(
                     "select next_check_at < now() + interval '1 minute' from billing." + table) == "t");
     };
     const auto id = shop.add_order();
-    shop.fake_api.simulate_payment(shop.begin_payment(id, "yookassa"));
+    shop.fake_api.simulate_payment(shop.begin_payment(id, provider_kind::yookassa));
 
     lose_and_replace_key("payments");
     shop.run_worker_until([&] { return shop.query_order_state(id) == "paid"; });
@@ -354,7 +355,7 @@ TEST_CASE(
 {
     payments_fixture shop;
     const auto id = shop.add_order();
-    const auto object = shop.begin_payment(id, "yookassa");
+    const auto object = shop.begin_payment(id, provider_kind::yookassa);
     shop.fake_api.simulate_payment(object);
     shop.sql("update billing.payments set next_check_at = null"); // no polling
     shop.reconcile_payments();
@@ -385,7 +386,7 @@ TEST_CASE("a lost dispute deducts the money and revokes access", "[payments]")
 {
     payments_fixture shop;
     const auto id = shop.add_order();
-    shop.fake_api.simulate_payment(shop.begin_payment(id, "yookassa"));
+    shop.fake_api.simulate_payment(shop.begin_payment(id, provider_kind::yookassa));
     shop.poll_payments();
     const auto paid = shop.transact([&](db::transaction& tx) { return list_order_payments(tx, id); }).at(0);
     const auto dispute = shop.transact([&](db::transaction& tx) {
@@ -409,7 +410,7 @@ TEST_CASE("an account that fails verification is not saved, and the error names 
     payments_fixture shop;
     const auto field_of = [&](nlohmann::json settings, const std::string& secret) {
         try {
-            shop.connect_provider("yookassa", std::move(settings), secret);
+            shop.connect_provider(provider_kind::yookassa, std::move(settings), secret);
             return std::string("none");
         }
         catch (const site::request_error& error) {
@@ -440,7 +441,7 @@ TEST_CASE("a provider's key is re-encrypted with a new SECRET_KEY", "[payments]"
         shop.loop, [&] { return slices::reencrypt_columns(shop.pool, slices::find("billing"), both); });
     account_input input;
     input.seller_id = shop.seller;
-    input.provider = "yookassa";
+    input.provider = provider_kind::yookassa;
     CHECK(shop.transact([&](db::transaction& tx) { return build_candidate_account(tx, one, input); })
               .secret.expose() == "live_key");
 }
@@ -449,14 +450,14 @@ TEST_CASE(
     "a payment that the provider does not list is reported after the same key is saved again", "[payments]")
 {
     payments_fixture shop;
-    const auto object = shop.begin_payment(shop.add_order(), "yookassa");
+    const auto object = shop.begin_payment(shop.add_order(), provider_kind::yookassa);
     shop.fake_api.simulate_payment(object);
     shop.poll_payments();
     shop.fake_api.payments.erase(object);
     shop.sql("update billing.payments set succeeded_at = now() - interval '2 hours';"
              "update billing.provider_accounts set created_at = now() - interval '9 days'");
     shop.connect_provider(
-        "yookassa", {{"shop_id", "100500"}, {"tax_system", "1"}, {"vat_code", "1"}}, "live_key");
+        provider_kind::yookassa, {{"shop_id", "100500"}, {"tax_system", "1"}, {"vat_code", "1"}}, "live_key");
     shop.reconcile_payments();
     CHECK(shop.query_value("select string_agg(kind, ' ') from billing.discrepancies") == "not_paid");
 }

@@ -59,12 +59,12 @@ TEST_CASE("Stripe's signature covers the timestamp and the body, and is valid fo
 
 TEST_CASE("a payment method accepts its minimum and maximum, and nothing beyond")
 {
-    CHECK_FALSE(is_within_limits("yookassa", {99, currency::rub}));
-    CHECK(is_within_limits("yookassa", {100, currency::rub}));
-    CHECK_FALSE(is_within_limits("stripe", {49, currency::eur}));
-    CHECK(is_within_limits("stripe", {99'999'999, currency::usd}));
-    CHECK_FALSE(is_within_limits("stripe", {100'000'000, currency::usd}));
-    CHECK(is_within_limits("transfer", {1, currency::rub}));
+    CHECK_FALSE(is_within_limits(provider_kind::yookassa, {99, currency::rub}));
+    CHECK(is_within_limits(provider_kind::yookassa, {100, currency::rub}));
+    CHECK_FALSE(is_within_limits(provider_kind::stripe, {49, currency::eur}));
+    CHECK(is_within_limits(provider_kind::stripe, {99'999'999, currency::usd}));
+    CHECK_FALSE(is_within_limits(provider_kind::stripe, {100'000'000, currency::usd}));
+    CHECK(is_within_limits(provider_kind::transfer, {1, currency::rub}));
 }
 
 TEST_CASE("the poll interval stays under a minute while a buyer may pay")

@@ -27,15 +27,17 @@ renewal_state subscription_at(base::duration from_renewal)
 TEST_CASE("a purchase can renew only where its provider can repeat the price")
 {
     const money price{1500'00, currency::rub}, stars{10'000, currency::stars};
-    CHECK(can_renew("yookassa", "year", price, {1'00, currency::rub}));
-    CHECK_FALSE(can_renew("yookassa", "month", price, {0, currency::rub})); // no payment saves a card
-    CHECK_FALSE(can_renew("yookassa", "month", {800'000'00, currency::rub}, price));
-    CHECK_FALSE(can_renew("yookassa", "days", price, price));
-    CHECK_FALSE(can_renew("transfer", "month", price, price));
-    CHECK(can_renew("stars", "month", stars, stars));
-    CHECK_FALSE(can_renew("stars", "year", stars, stars));
-    CHECK_FALSE(can_renew("stars", "month", stars, {9'000, currency::stars}));
-    CHECK_FALSE(can_renew("stars", "month", {10'001, currency::stars}, {10'001, currency::stars}));
+    CHECK(can_renew(provider_kind::yookassa, term::year, price, {1'00, currency::rub}));
+    CHECK_FALSE(can_renew(
+        provider_kind::yookassa, term::month, price, {0, currency::rub})); // no payment saves a card
+    CHECK_FALSE(can_renew(provider_kind::yookassa, term::month, {800'000'00, currency::rub}, price));
+    CHECK_FALSE(can_renew(provider_kind::yookassa, term::days, price, price));
+    CHECK_FALSE(can_renew(provider_kind::transfer, term::month, price, price));
+    CHECK(can_renew(provider_kind::stars, term::month, stars, stars));
+    CHECK_FALSE(can_renew(provider_kind::stars, term::year, stars, stars));
+    CHECK_FALSE(can_renew(provider_kind::stars, term::month, stars, {9'000, currency::stars}));
+    CHECK_FALSE(
+        can_renew(provider_kind::stars, term::month, {10'001, currency::stars}, {10'001, currency::stars}));
 }
 
 TEST_CASE("only a temporary decline is retried")

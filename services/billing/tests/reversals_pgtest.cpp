@@ -19,13 +19,13 @@ struct reversals_fixture : tests::payments_fixture
         std::string object;
     };
 
-    explicit reversals_fixture(std::string name) : by(std::move(name)) { enable_stripe(); }
+    explicit reversals_fixture(provider_kind provider) : by(provider) { enable_stripe(); }
 
     sale complete_sale()
     {
         sale out{add_order(price().currency), ""};
         out.object = begin_payment(out.order_id, by);
-        if (by == "stripe")
+        if (by == provider_kind::stripe)
             out.object = stripe_api.simulate_payment(out.object);
         else
             fake_api.simulate_payment(out.object);
@@ -34,7 +34,8 @@ struct reversals_fixture : tests::payments_fixture
     }
     billing::money price() const
     {
-        return by == "stripe" ? billing::money{2000, currency::usd} : billing::money{150000, currency::rub};
+        return by == provider_kind::stripe ? billing::money{2000, currency::usd}
+                                           : billing::money{150000, currency::rub};
     }
     billing::money half_price_times(int halves) const
     {
@@ -49,7 +50,7 @@ struct reversals_fixture : tests::payments_fixture
     // The provider's webhook of that refund.
     tests::fake_providers::webhook refund_at_provider(const sale& sale, int halves)
     {
-        if (by == "stripe")
+        if (by == provider_kind::stripe)
             return stripe_api.webhook_for(
                 "refund.created", stripe_api.add_refund_or_dispute(
                                       "refund", sale.object, half_price_times(halves).parts, "succeeded"));
@@ -80,14 +81,14 @@ struct reversals_fixture : tests::payments_fixture
             in_state + "' and p.provider_object_id = '" + sale.object + "'");
     }
 
-    const std::string by;
+    const provider_kind by;
 };
 
 } // namespace
 
 TEST_CASE("an order that is fully refunded at the provider is closed, in however many parts", "[reversals]")
 {
-    const std::string by = GENERATE("yookassa", "stripe");
+    const provider_kind by = GENERATE(provider_kind::yookassa, provider_kind::stripe);
     const bool is_delivered = GENERATE(true, false);
     CAPTURE(by, is_delivered);
     reversals_fixture shop(by);
@@ -126,7 +127,7 @@ TEST_CASE("an order that is fully refunded at the provider is closed, in however
 TEST_CASE(
     "a full refund after an unreported partial refund at the provider sends only the rest", "[reversals]")
 {
-    reversals_fixture shop(GENERATE("yookassa", "stripe"));
+    reversals_fixture shop(GENERATE(provider_kind::yookassa, provider_kind::stripe));
     const auto sale = shop.complete_sale();
     shop.refund_at_provider(sale, 1); // the webhook is lost
     shop.refund_locally(sale, 2);
@@ -142,7 +143,7 @@ TEST_CASE(
 
 TEST_CASE("Stripe's disputes open and close automatically, once", "[reversals]")
 {
-    reversals_fixture shop("stripe");
+    reversals_fixture shop(provider_kind::stripe);
     const auto lost_one = shop.complete_sale(), won_one = shop.complete_sale();
     const auto paid =
         shop.transact([&](db::transaction& tx) { return list_order_payments(tx, lost_one.order_id); }).at(0);
@@ -154,7 +155,8 @@ TEST_CASE("Stripe's disputes open and close automatically, once", "[reversals]")
     const auto second =
         shop.stripe_api.add_refund_or_dispute("dispute", won_one.object, 2000, "needs_response");
     for (const auto& id : {first, second})
-        CHECK(shop.post_webhook("stripe", shop.stripe_api.webhook_for("charge.dispute.created", id)) == 200);
+        CHECK(shop.post_webhook(
+                  provider_kind::stripe, shop.stripe_api.webhook_for("charge.dispute.created", id)) == 200);
     shop.wait_for_pending_reversals();
     CHECK(shop.query_value("select string_agg(state, ' ') from billing.disputes") == "opened opened");
     CHECK_THROWS_AS(shop.transact([&](db::transaction& tx) {
@@ -164,7 +166,8 @@ TEST_CASE("Stripe's disputes open and close automatically, once", "[reversals]")
 
     shop.stripe_api.objects.at(first)["status"] = "lost";
     shop.stripe_api.objects.at(second)["status"] = "won"; // this webhook is lost
-    CHECK(shop.post_webhook("stripe", shop.stripe_api.webhook_for("charge.dispute.closed", first)) == 200);
+    CHECK(shop.post_webhook(
+              provider_kind::stripe, shop.stripe_api.webhook_for("charge.dispute.closed", first)) == 200);
     shop.wait_for_pending_reversals();
     CHECK(shop.query_order_state(lost_one.order_id) == "refunded");
     shop.reconcile_payments();

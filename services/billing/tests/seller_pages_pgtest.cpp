@@ -117,9 +117,9 @@ TEST_CASE("the Stars total shows what the seller's bot has spent on gifts", "[se
         "insert into telegram.gift_calls (purchase_id, bot, gift_id, stars, message, state, requested_at)"
         " select gen_random_uuid(), bot, '7', 37, '', state, now()"
         " from (values ('main', 'done'), ('main', 'done'), ('main', 'refused'), ('other', 'done')) c (bot, state)");
-    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    shop.connect_provider(provider_kind::stars, {{"receipts", "nobody"}}, "");
     const auto order = shop.add_order(currency::stars);
-    const auto payment = base::to_string(shop.add_payment(order, "stars").payment_id);
+    const auto payment = base::to_string(shop.add_payment(order, provider_kind::stars).payment_id);
     shop.sql("insert into telegram.star_invoices values ('" + payment +
              "', 'https://t.me/$x', '');"
              "insert into telegram.star_payments values ('c', 'main', 7, '" +
@@ -136,7 +136,7 @@ TEST_CASE(
     seller_fixture shop;
     const auto buys = [&] {
         const auto order = shop.add_order();
-        const auto payment = shop.add_payment(order, "transfer");
+        const auto payment = shop.add_payment(order, provider_kind::transfer);
         shop.poll_payment_once(payment);
         const auto path = "/orders/" + base::to_string(order);
         REQUIRE(shop.post_sales_form(shop.author, path + "/mark-paid",
@@ -333,7 +333,7 @@ TEST_CASE(
     seller_fixture shop;
     testkit::avoid_midnight();
     const auto order = shop.add_order();
-    const auto payment = shop.add_payment(order, "transfer");
+    const auto payment = shop.add_payment(order, provider_kind::transfer);
     shop.poll_payment_once(payment);
     CHECK(page_has(shop.get_page(shop.author, ""), "Have you received 1,500"));
     const auto path = "/orders/" + base::to_string(order);
@@ -371,7 +371,7 @@ TEST_CASE(
     CHECK(shop.ledger_balance("buyer") == "0");
 
     const auto too_dear = shop.add_order();
-    const auto doubled = shop.add_payment(too_dear, "transfer");
+    const auto doubled = shop.add_payment(too_dear, provider_kind::transfer);
     shop.poll_payment_once(doubled);
     const auto its_page = "/orders/" + base::to_string(too_dear);
     CHECK(shop.post_sales_form(shop.author, its_page + "/mark-paid",
@@ -404,7 +404,7 @@ TEST_CASE("the seller refunds the rest after a partial refund that revoked acces
 {
     seller_fixture shop;
     const auto order = shop.add_order();
-    shop.fake_api.simulate_payment(shop.begin_payment(order, "yookassa"));
+    shop.fake_api.simulate_payment(shop.begin_payment(order, provider_kind::yookassa));
     shop.run_worker_until([&] { return shop.query_order_state(order) == "paid"; });
     const auto path = "/orders/" + base::to_string(order);
     for (const auto* amount : {"500", "1000"}) {
@@ -432,7 +432,7 @@ TEST_CASE("the seller records the rest of a short transfer, once", "[seller]")
 {
     seller_fixture shop;
     const auto order = shop.add_order();
-    const auto payment = shop.add_payment(order, "transfer");
+    const auto payment = shop.add_payment(order, provider_kind::transfer);
     shop.poll_payment_once(payment);
     const auto path = "/orders/" + base::to_string(order);
     const auto receive = [&](const std::string& payment_id, const std::string& amount) {
@@ -452,7 +452,7 @@ TEST_CASE("a buyer is told not to send the transfer for a cancelled order", "[se
 {
     seller_fixture shop;
     const auto order = shop.add_order();
-    shop.begin_payment(order, "transfer");
+    shop.begin_payment(order, provider_kind::transfer);
     const auto path = "/orders/" + base::to_string(order);
     CHECK(shop.post_sales_form(shop.author, path + "/cancel", {{"once", shop.new_id()}}) == 303);
     CHECK(shop.query_value("select count(*) from billing.outbox where body like '%Do not send%'") == "1");
@@ -464,7 +464,7 @@ TEST_CASE("a transfer is due by the product's last day", "[seller]")
     seller_fixture shop;
     shop.sql("update billing.products set term = 'until', until = now() + interval '5 hours';"
              "update billing.provider_accounts set payment_window = interval '3 days'");
-    shop.add_payment(shop.add_order(), "transfer");
+    shop.add_payment(shop.add_order(), provider_kind::transfer);
     CHECK(shop.query_value("select expires_at = until from billing.orders") == "t");
 }
 
@@ -486,7 +486,8 @@ TEST_CASE("a seller must choose each tax setting, and enables Crypto Pay below i
     const auto seller = base::to_string(shop.seller);
     shop.sql("delete from billing.provider_accounts");
     for (const auto& p : shop.money.all_providers()) {
-        const auto page = shop.get_page(shop.author, "/payment-methods/" + std::string(p->name()));
+        const auto page =
+            shop.get_page(shop.author, "/payment-methods/" + std::string(base::name_of(p->kind())));
         CHECK(page_has(page, "><option value=\"\">Not selected</option>"));
         CHECK(page.find(" selected>") == page.npos);
     }
@@ -533,9 +534,9 @@ TEST_CASE(
     "after a partial refund the forms offer what is left, and only the rejected form unfolds", "[seller]")
 {
     seller_fixture shop;
-    shop.connect_provider("transfer", {{"details", "Card"}, {"receipts", "self_employed"}}, "");
+    shop.connect_provider(provider_kind::transfer, {{"details", "Card"}, {"receipts", "self_employed"}}, "");
     const auto order = shop.add_order();
-    const auto payment = shop.add_payment(order, "transfer");
+    const auto payment = shop.add_payment(order, provider_kind::transfer);
     shop.poll_payment_once(payment);
     shop.transact([&](db::transaction& tx) {
         confirm_bank_transfer(tx, shop.clara, payment.payment_id, payment.amount);
@@ -571,7 +572,7 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
     };
     const auto pays = [&] {
         const auto order = shop.add_order();
-        const auto payment = shop.add_payment(order, "transfer");
+        const auto payment = shop.add_payment(order, provider_kind::transfer);
         shop.poll_payment_once(payment);
         CHECK(shop.post_sales_form(shop.author, "/orders/" + base::to_string(order) + "/mark-paid",
                   {{"once", seller_fixture::new_id()}, {"payment", base::to_string(payment.payment_id)},
@@ -598,7 +599,7 @@ TEST_CASE("shop staff are notified of each paid order, or get an evening digest"
 TEST_CASE("free orders reach shop staff in one evening digest", "[seller]")
 {
     seller_fixture shop;
-    const std::string frequency = GENERATE("each", "daily");
+    const auto frequency = GENERATE(notification_frequency::each, notification_frequency::daily);
     shop.transact([&](db::transaction& tx) {
         set_notification_frequency(tx, shop.seller, shop.author.user_id, frequency);
     });
@@ -766,7 +767,7 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
 
     const auto order_id = fixture.add_order();
     const auto order = "/orders/" + base::to_string(order_id);
-    const auto payment = fixture.add_payment(order_id, "transfer");
+    const auto payment = fixture.add_payment(order_id, provider_kind::transfer);
     fixture.poll_payment_once(payment);
     lacks(order, {"/mark-paid", "/admin/new-message"});
     CHECK(page_has(
@@ -824,11 +825,11 @@ TEST_CASE("without a cash register at YooKassa the seller is reminded of each re
     const bool is_self_employed = GENERATE(true, false);
     seller_fixture shop;
     shop.fake_api.shop["fiscalization_enabled"] = false;
-    shop.connect_provider("yookassa",
+    shop.connect_provider(provider_kind::yookassa,
         {{"shop_id", "100500"}, {"tax_system", is_self_employed ? "self_employed" : "2"}, {"vat_code", "1"}},
         "");
     const auto order = shop.add_order();
-    shop.fake_api.simulate_payment(shop.begin_payment(order, "yookassa"));
+    shop.fake_api.simulate_payment(shop.begin_payment(order, provider_kind::yookassa));
     shop.poll_payments();
     const auto path = "/orders/" + base::to_string(order);
     CHECK(shop.post_sales_form(shop.author, path + "/refund",
@@ -850,7 +851,7 @@ TEST_CASE("the seller learns of a receipt that fails after the money has moved",
     CAPTURE(outcome);
     seller_fixture shop;
     const auto order = shop.add_order();
-    const auto object = shop.begin_payment(order, "yookassa");
+    const auto object = shop.begin_payment(order, provider_kind::yookassa);
     shop.fake_api.payments.at(object)["receipt_registration"] = "pending";
     shop.fake_api.simulate_payment(object);
     shop.poll_payments();
@@ -892,7 +893,7 @@ TEST_CASE("a transferred course keeps its paywall, and brings its new author not
 {
     seller_fixture shop;
     const auto sold = shop.add_order();
-    shop.add_payment(sold, "transfer");
+    shop.add_payment(sold, provider_kind::transfer);
     shop.sql(
         R"(update billing.products set state = 'withdrawn'; update billing.seller_courses set purchase_required_since = now();
     insert into billing.subscriptions (subscription_id, payment_id, paid_until, renews_at)

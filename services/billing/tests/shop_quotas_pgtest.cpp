@@ -45,8 +45,9 @@ TEST_CASE("a seller's images and versions of the terms are limited")
         "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGNgYGAAAAAEAAH2FzhVAAAAAElFTkSuQmCC")
                          .value();
     const auto upload = [&](const std::string& product, const std::string& file) {
-        shop.transact(
-            [&](db::transaction& tx) { save_product_image(tx, shop.products.at(product), "cover", file); });
+        shop.transact([&](db::transaction& tx) {
+            save_product_image(tx, shop.products.at(product), picture_kind::cover, file);
+        });
     };
     upload("course", dot);
     shop.sql("update billing.product_pictures set jpeg = repeat('x', 30000000)::bytea");
@@ -54,7 +55,7 @@ TEST_CASE("a seller's images and versions of the terms are limited")
     upload("course", dot); // replaces the big image
     upload("module", dot);
 
-    const seller_terms terms{"person", "Clara", "", "An offer", "Never", "Little"};
+    const seller_terms terms{business_type::person, "Clara", "", "An offer", "Never", "Little"};
     const auto save = [&] {
         shop.transact([&](db::transaction& tx) { save_seller_terms(tx, staff_actor(), shop.seller, terms); });
     };
@@ -83,7 +84,9 @@ TEST_CASE("gifts, free orders and payment attempts are limited")
     const auto order = shop.place_order_or_throw(anna, "lesson");
 
     const auto pay = [&] {
-        shop.transact([&](db::transaction& tx) { find_or_create_payment(tx, order.order_id, "transfer"); });
+        shop.transact([&](db::transaction& tx) {
+            find_or_create_payment(tx, order.order_id, provider_kind::transfer);
+        });
     };
     shop.sql(
         "insert into billing.payments (payment_id, order_id, account_id, currency, amount, provider_idempotency_key)"

@@ -25,7 +25,7 @@ struct stars_fixture : payments_fixture
     // Places an order for a new buyer, with the bot's invoice.
     payment create_invoice()
     {
-        const auto out = add_payment(add_order(currency::stars), "stars");
+        const auto out = add_payment(add_order(currency::stars), provider_kind::stars);
         sql("insert into telegram.star_invoices (payment_id, link, refusal) values ('" +
             base::to_string(out.payment_id) + "', 'https://t.me/$x', '')");
         return out;
@@ -47,7 +47,7 @@ struct stars_fixture : payments_fixture
 void deliver_random_star_events(int event_count)
 {
     stars_fixture shop;
-    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    shop.connect_provider(provider_kind::stars, {{"receipts", "nobody"}}, "");
     std::vector<payment> invoices;
     for (int i = 0; i < event_count / 10; ++i)
         invoices.push_back(shop.create_invoice());
@@ -77,7 +77,7 @@ void deliver_random_star_events(int event_count)
 TEST_CASE("a Stars invoice that is paid twice grants access, and the second payment is refunded")
 {
     stars_fixture shop;
-    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    shop.connect_provider(provider_kind::stars, {{"receipts", "nobody"}}, "");
     const auto invoice = shop.create_invoice();
     shop.poll_payment_once(invoice);
     CHECK(shop.query_value("select pay_url from billing.payments") == "https://t.me/$x");
@@ -104,7 +104,7 @@ TEST_CASE("a Stars invoice that is paid twice grants access, and the second paym
 TEST_CASE("Stars are refunded only in full, and parts that are stuck leave together")
 {
     stars_fixture shop;
-    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    shop.connect_provider(provider_kind::stars, {{"receipts", "nobody"}}, "");
     const auto paid = shop.create_invoice();
     shop.pay_invoice(paid, "first");
     shop.run_worker_until([&] { return shop.query_order_state(paid.order_id) == "paid"; });
@@ -137,7 +137,7 @@ TEST_CASE("Stars are refunded only in full, and parts that are stuck leave toget
 TEST_CASE("an external refund of Stars closes the order")
 {
     stars_fixture shop;
-    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    shop.connect_provider(provider_kind::stars, {{"receipts", "nobody"}}, "");
     const auto received = shop.create_invoice(), unrouted = shop.create_invoice();
     shop.pay_invoice(received, "first");
     shop.pay_invoice(unrouted, "second");
@@ -159,9 +159,10 @@ TEST_CASE("Stars require a bot that serves only one seller's courses")
         "insert into billing.sellers (seller_id, name) values ('0197a1b2-7088-7008-8033-100000000000', 'Other');"
         "insert into billing.seller_courses (course_id, seller_id) values (6, '0197a1b2-7088-7008-8033-100000000000')");
     const nlohmann::json settings{{"receipts", "nobody"}};
-    CHECK_THROWS_WITH(shop.connect_provider("stars", settings, ""), Catch::Contains("your own bot"));
+    CHECK_THROWS_WITH(
+        shop.connect_provider(provider_kind::stars, settings, ""), Catch::Contains("your own bot"));
     shop.sql("update telegram.bots set courses = '{5}'");
-    shop.connect_provider("stars", settings, "");
+    shop.connect_provider(provider_kind::stars, settings, "");
     CHECK(shop.query_value(
               "select is_enabled::text from billing.provider_accounts where provider = 'stars'") == "true");
 }
@@ -179,11 +180,11 @@ TEST_CASE("10,000 Stars events", "[.long]")
 TEST_CASE("a charge for an unknown invoice is a discrepancy until it is refunded")
 {
     stars_fixture shop;
-    shop.connect_provider("stars", {{"receipts", "nobody"}}, "");
+    shop.connect_provider(provider_kind::stars, {{"receipts", "nobody"}}, "");
     shop.pay_invoice(shop.create_invoice(), "known");
     shop.pay_invoice({}, "lost in a restore");
     due_reconciliation due;
-    due.account.provider = "stars";
+    due.account.provider = provider_kind::stars;
     due.account.seller_id = shop.seller;
     due.account.account_id = base::parse_uuid(
         shop.query_value("select account_id from billing.provider_accounts where provider = 'stars'"))

@@ -28,7 +28,7 @@ void forge_webhook(fake_providers::webhook& webhook)
     webhook.body.insert(webhook.body.size() - 1, " ");
 }
 
-void deliver_random_webhooks(const std::string& provider, currency order_currency, int webhook_count)
+void deliver_random_webhooks(provider_kind provider, currency order_currency, int webhook_count)
 {
     payments_fixture shop;
     std::vector<std::string> objects;
@@ -57,7 +57,7 @@ void deliver_random_webhooks(const std::string& provider, currency order_currenc
         refused += status == 403 ? 1 : 0;
         CHECK((status == 200 || kind != webhook_kind::authentic));
         CHECK((status == 403 || kind != webhook_kind::truncated));
-        CHECK((status == 403 || kind != webhook_kind::forged || provider == "yookassa"));
+        CHECK((status == 403 || kind != webhook_kind::forged || provider == provider_kind::yookassa));
     }
     CHECK(refused > webhook_count / 5);
     const auto expected = std::to_string(paid.size());
@@ -82,16 +82,16 @@ void deliver_random_webhooks(const std::string& provider, currency order_currenc
 
 TEST_CASE("YooKassa's webhooks: one credit for each paid object, and none for others", "[notifications]")
 {
-    deliver_random_webhooks("yookassa", currency::rub, 500);
+    deliver_random_webhooks(provider_kind::yookassa, currency::rub, 500);
 }
 
 TEST_CASE("Crypto Pay's webhooks: the same, and an invalid signature is always rejected", "[notifications]")
 {
-    deliver_random_webhooks("crypto_pay", currency::usdt, 500);
+    deliver_random_webhooks(provider_kind::crypto_pay, currency::usdt, 500);
 }
 
 TEST_CASE("10,000 webhooks of each provider", "[.long]")
 {
-    deliver_random_webhooks("yookassa", currency::rub, 10'000);
-    deliver_random_webhooks("crypto_pay", currency::usdt, 10'000);
+    deliver_random_webhooks(provider_kind::yookassa, currency::rub, 10'000);
+    deliver_random_webhooks(provider_kind::crypto_pay, currency::usdt, 10'000);
 }

@@ -8,6 +8,7 @@
 #include "coursegate/boomstream/listed_buyer.hpp"
 #include "coursegate/boomstream/moscow_time.hpp"
 #include "coursegate/courses/states.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -20,10 +21,9 @@ using namespace boomstream; // its dates, messages and lists, and its client
 
 using courses::grant_state; // plan/grant_state.hpp computes it
 using courses::request_state;
-
-// Priority: a new pass goes before the old passes of a course that was just connected.
-// Column: access.grants.priority, access.buyers.priority.
-BOOST_DEFINE_ENUM_CLASS(call_priority, fresh, backfill)
+using courses::revocation_kind;
+using events::call_priority;
+using events::grant_cause;
 
 // Students are reconciled in this order, and within a rank in the order of their first marks. The SQL type has the same
 // name and values.
@@ -52,16 +52,6 @@ constexpr student_rank rank_in(call_priority queue)
 {
     return queue == call_priority::fresh ? student_rank::single_change : student_rank::backfill;
 }
-
-// What unlocked the lesson: one of the rules, a person, another slice's entitlement, or `backfill` (the pass is older
-// than the account, than the video, or than our first sync of the course).
-BOOST_DEFINE_ENUM_CLASS(grant_cause, on_pass, on_review, always, on_enrollment, with_previous, after_days,
-    manual, entitled, backfill)
-
-// Why a grant is revoked: a lock, the undoing of a manual grant, the end of its entitlement, or anything else that leaves
-// its lesson without a basis, such as a reset.
-// Column: access.grants.revocation_kind.
-BOOST_DEFINE_ENUM_CLASS(revocation_kind, manual, undone, entitlement_ended, no_rule)
 
 // A student at Boomstream: one row per (student, subscription, scope) that is not gone.
 // Column: access.buyers.state.

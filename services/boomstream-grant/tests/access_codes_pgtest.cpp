@@ -98,7 +98,7 @@ TEST_CASE("a course that gets the key of another project takes no code of the fo
         const auto announce = [&]() -> async::task<void> {
             events::course_connected event;
             event.course_id = other;
-            event.source = "admin";
+            event.source = events::course_source::admin;
             co_await world.deliver(event);
             co_await world.until("planned",
                 [&] { return world.query_number("select count(*) from access.reconcile_queue") == 0; });

@@ -35,7 +35,7 @@ async::task<void> set_access_expiry(world& world, std::string until, std::int64_
               " where course_id = " + std::to_string(course));
     events::course_connected event;
     event.course_id = course;
-    event.source = "admin";
+    event.source = events::course_source::admin;
     co_await world.deliver(event);
 }
 
@@ -256,7 +256,7 @@ TEST_CASE("a subscription that two courses use ends with the last of them")
                   " values (4711, 'course', 4711, 'always')");
         events::access_rule_changed event;
         event.course_id = event.scope_id = other;
-        event.scope = "course";
+        event.scope = events::rule_scope::course;
         co_await world.deliver(event);
         co_await world.until("the other's", [&] { return end() == never && world.is_idle(); });
         co_await set_access_expiry(world, "'2080-06-30 20:59:59+00'", other);
@@ -327,7 +327,7 @@ TEST_CASE("an unsent grant is withdrawn when nothing unlocks its lesson any more
         world.set_api_key("stub-key");
         events::course_connected event;
         event.course_id = course_id;
-        event.source = "admin";
+        event.source = events::course_source::admin;
         co_await world.deliver(event);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
     });
@@ -371,7 +371,7 @@ public:
             world_.set_rule("lesson", lesson, rules[static_cast<std::size_t>(random_below(5))]);
             events::access_rule_changed event;
             event.course_id = course_id;
-            event.scope = "lesson";
+            event.scope = events::rule_scope::lesson;
             event.scope_id = lesson;
             co_await world_.deliver(event);
             break;

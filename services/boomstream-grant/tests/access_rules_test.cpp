@@ -28,11 +28,13 @@ const std::vector<table_row> rule_cases{
     {"passing another lesson does not open it", [](world& world) { pass_lesson(world, 12); }, 13, false,
         reason::not_passed},
     {"on_pass said of a lesson without tasks never opens it",
-        [](world& world) { world.course.add_rule("lesson", 11, courses::rule_kind::on_pass); }, 11, false,
-        reason::cannot_be_passed},
+        [](world& world) {
+            world.course.add_rule(courses::rule_scope::lesson, 11, courses::rule_kind::on_pass);
+        },
+        11, false, reason::cannot_be_passed},
     {"on_pass said of the course leaves theory with the lesson before it",
         [](world& world) {
-            world.course.add_rule("course", sample_course_id, courses::rule_kind::on_pass);
+            world.course.add_rule(courses::rule_scope::course, sample_course_id, courses::rule_kind::on_pass);
             pass_lesson(world, 13);
         },
         21, true, reason::with_previous},
@@ -61,7 +63,7 @@ const std::vector<table_row> rule_cases{
         21, true, reason::with_previous},
     {"with_previous said of a lesson with tasks",
         [](world& world) {
-            world.course.add_rule("lesson", 13, courses::rule_kind::with_previous);
+            world.course.add_rule(courses::rule_scope::lesson, 13, courses::rule_kind::with_previous);
             pass_lesson(world, 12);
         },
         13, true, reason::with_previous},
@@ -79,43 +81,49 @@ const std::vector<table_row> rule_cases{
     // always, on_enrollment
     {"always opens to every account",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::always);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::always);
             world.progress = {};
         },
         12, true, reason::always},
     {"always needs no Stepik account",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::always);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::always);
             world.progress = {};
             world.account.stepik_user_id.reset();
         },
         12, true, reason::always},
     {"on_enrollment opens to who is enrolled",
-        [](world& world) { world.course.add_rule("module", 2, courses::rule_kind::on_enrollment); }, 23, true,
-        reason::enrolled},
+        [](world& world) {
+            world.course.add_rule(courses::rule_scope::module, 2, courses::rule_kind::on_enrollment);
+        },
+        23, true, reason::enrolled},
     {"on_enrollment is closed to others",
         [](world& world) {
-            world.course.add_rule("module", 2, courses::rule_kind::on_enrollment);
+            world.course.add_rule(courses::rule_scope::module, 2, courses::rule_kind::on_enrollment);
             world.progress = {};
         },
         23, false, reason::not_enrolled},
 
     // after_days
     {"after_days is closed before the day",
-        [](world& world) { world.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5); }, 12,
-        false, reason::too_early},
+        [](world& world) {
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::after_days, 5);
+        },
+        12, false, reason::too_early},
     {"after_days opens on the day",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::after_days, 5);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::after_days, 5);
             world.progress = enrolled_progress(t0 - 120h);
         },
         12, true, reason::days_passed},
     {"after 0 days is at once",
-        [](world& world) { world.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0); }, 12,
-        true, reason::days_passed},
+        [](world& world) {
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::after_days, 0);
+        },
+        12, true, reason::days_passed},
     {"after_days does not count for who is not enrolled",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::after_days, 0);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::after_days, 0);
             world.progress = {};
         },
         12, false, reason::not_enrolled},
@@ -123,7 +131,7 @@ const std::vector<table_row> rule_cases{
     // the manual rule, and manual requests
     {"manual waits for the author, passed or not",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
             pass_lesson(world, 12);
         },
         12, false, reason::waits_for_author},
@@ -146,39 +154,43 @@ const std::vector<table_row> rule_cases{
     // which rule counts
     {"lesson beats module",
         [](world& world) {
-            world.course.add_rule("lesson", 23, courses::rule_kind::always);
-            world.course.add_rule("module", 2, courses::rule_kind::manual);
+            world.course.add_rule(courses::rule_scope::lesson, 23, courses::rule_kind::always);
+            world.course.add_rule(courses::rule_scope::module, 2, courses::rule_kind::manual);
         },
         23, true, reason::always},
     {"module beats course",
         [](world& world) {
-            world.course.add_rule("course", sample_course_id, courses::rule_kind::manual);
-            world.course.add_rule("module", 2, courses::rule_kind::always);
+            world.course.add_rule(courses::rule_scope::course, sample_course_id, courses::rule_kind::manual);
+            world.course.add_rule(courses::rule_scope::module, 2, courses::rule_kind::always);
         },
         23, true, reason::always},
     {"the course's rule reaches every lesson",
-        [](world& world) { world.course.add_rule("course", sample_course_id, courses::rule_kind::manual); },
+        [](world& world) {
+            world.course.add_rule(courses::rule_scope::course, sample_course_id, courses::rule_kind::manual);
+        },
         11, false, reason::waits_for_author},
     {"another module's rule does not",
-        [](world& world) { world.course.add_rule("module", 1, courses::rule_kind::always); }, 23, false,
-        reason::not_passed},
+        [](world& world) {
+            world.course.add_rule(courses::rule_scope::module, 1, courses::rule_kind::always);
+        },
+        23, false, reason::not_passed},
 
     // what is unlocked stays unlocked
     {"a changed rule does not close",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
             world.held[12] = {true, t0 - 10h};
         },
         12, true, reason::stays_open},
     {"a pending grant follows the rule",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
             world.held[12] = {false, t0 - 10h, false};
         },
         12, false, reason::waits_for_author},
     {"a requested grant stays desired",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
             world.held[12] = {false, t0 - 10h};
         },
         12, true, reason::stays_open},
@@ -329,7 +341,7 @@ const std::vector<table_row> rule_cases{
     {"a changed rule closes nothing that was bought",
         [](world& world) {
             require_purchase_since(world);
-            world.course.add_rule("lesson", 12, courses::rule_kind::manual);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::manual);
             world.held[12] = {true, t0 - 1h, false, true};
             world.progress.entitlements = {purchase_entitlement(0)};
         },
@@ -391,7 +403,7 @@ const std::vector<table_row> rule_cases{
         12, false, reason::left_course},
     {"not even what is open to everybody",
         [](world& world) {
-            world.course.add_rule("course", sample_course_id, courses::rule_kind::always);
+            world.course.add_rule(courses::rule_scope::course, sample_course_id, courses::rule_kind::always);
             world.progress.enrolled->has_left = true;
         },
         12, false, reason::left_course},
@@ -411,7 +423,7 @@ const std::vector<table_row> rule_cases{
         [](world& world) { world.progress.enrolled->is_teacher = true; }, 11, false, reason::teaches},
     {"what is open to everybody is open to who teaches",
         [](world& world) {
-            world.course.add_rule("lesson", 12, courses::rule_kind::always);
+            world.course.add_rule(courses::rule_scope::lesson, 12, courses::rule_kind::always);
             world.progress.enrolled->is_teacher = true;
         },
         12, true, reason::always},

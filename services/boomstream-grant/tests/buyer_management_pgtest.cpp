@@ -58,13 +58,13 @@ struct school : world
         co_return event.request_id;
     }
 
-    async::task<std::string> request_import(std::string action)
+    async::task<std::string> request_import(events::buyer_resolution resolution)
     {
         events::buyer_import_requested event;
         event.request_id = base::new_uuid();
         event.course_id = course_id;
-        event.resolution = std::move(action);
-        if (event.resolution != "leave") {
+        event.resolution = resolution;
+        if (resolution != events::buyer_resolution::leave) {
             event.buyer_id =
                 query_value("select external_buyer_id from access.v_external_buyers order by email limit 1");
             event.user_id = base::to_string(ann);
@@ -257,7 +257,7 @@ TEST_CASE("an external buyer is listed and left unchanged until it is imported")
         CHECK(school.stub.count_changes() == 0);
 
         // What the student could watch stays unlocked, now by their own code.
-        const auto import_outcome = co_await school.request_import("keep");
+        const auto import_outcome = co_await school.request_import(events::buyer_resolution::keep);
         CHECK(import_outcome == "done");
         co_await school.wait_for_grant_state(school.ann, 11, "confirmed");
         co_await school.until(
@@ -265,7 +265,7 @@ TEST_CASE("an external buyer is listed and left unchanged until it is imported")
         CHECK(school.stub.has_buyer("SUB11", "111111111"));
         CHECK(school.decision_reason(school.ann, 11) == "stays_open");
 
-        const auto left = co_await school.request_import("leave");
+        const auto left = co_await school.request_import(events::buyer_resolution::leave);
         CHECK(left == "done");
         CHECK(school.query_value("select kind from access.v_audit_findings") == "(none)");
         CHECK(school.stub.has_buyer("SUB11", "888888888"));
@@ -281,7 +281,7 @@ TEST_CASE("a buyer imported under the rules is deleted if no rule grants access"
     school.remote_buyer("777777777").email = school.email_of(school.ann);
     school.run_scenario([&]() -> async::task<void> {
         co_await school.run_audit();
-        const auto taken = co_await school.request_import("rules");
+        const auto taken = co_await school.request_import(events::buyer_resolution::rules);
         CHECK(taken == "done");
         co_await school.until(
             "closed", [&] { return school.stub.count_buyers("SUB11") == 0 && school.is_idle(); });

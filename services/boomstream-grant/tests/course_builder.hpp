@@ -41,11 +41,11 @@ struct authored_course : course_settings
         parts.push_back(std::move(part));
     }
 
-    void add_rule(
-        std::string scope, std::int64_t scope_id, courses::rule_kind rule, std::optional<int> days = {})
+    void add_rule(courses::rule_scope scope, std::int64_t scope_id, courses::rule_kind rule,
+        std::optional<int> days = {})
     {
         courses::access_rule added;
-        added.scope = std::move(scope);
+        added.scope = scope;
         added.scope_id = scope_id;
         added.rule = rule;
         added.days = days;

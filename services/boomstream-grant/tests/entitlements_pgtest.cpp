@@ -68,7 +68,7 @@ struct shop : world
             "' from (select " + std::to_string(days) + " as d) given where d > 0");
         events::access_rule_changed event;
         event.course_id = course_id;
-        event.scope = "course";
+        event.scope = events::rule_scope::course;
         event.scope_id = course_id;
         co_await deliver(event);
     }

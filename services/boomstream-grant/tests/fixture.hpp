@@ -384,11 +384,12 @@ public:
         co_return id;
     }
 
-    async::task<void> request_undo(base::uuid request, std::string kind, base::uuid user, std::int64_t lesson)
+    async::task<void> request_undo(
+        base::uuid request, events::manual_request_kind kind, base::uuid user, std::int64_t lesson)
     {
         events::undo_requested event;
         event.request_id = request;
-        event.kind = std::move(kind);
+        event.kind = kind;
         event.user_id = user;
         event.course_id = course_id;
         event.lesson_id = lesson;

@@ -293,7 +293,7 @@ TEST_CASE("what is unlocked stays unlocked when the rule changes, and a changed 
         world.set_rule("lesson", 12, "on_enrollment");
         events::access_rule_changed event;
         event.course_id = course_id;
-        event.scope = "course";
+        event.scope = events::rule_scope::course;
         event.scope_id = course_id;
         co_await world.deliver(event);
         co_await world.wait_for_grant_state(anna, 12, "confirmed");
@@ -441,7 +441,7 @@ TEST_CASE("a paused course unlocks nothing and loses nothing")
         world.sql("update catalog.courses set state = 'connected'");
         events::course_connected event;
         event.course_id = course_id;
-        event.source = "admin";
+        event.source = events::course_source::admin;
         co_await world.deliver(event);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
     });

@@ -92,7 +92,7 @@ TEST_CASE("revoking one of two lessons keeps the buyer they share; revoking both
         world.set_rule("course", course_id, "always");
         events::access_rule_changed event;
         event.course_id = course_id;
-        event.scope = "course";
+        event.scope = events::rule_scope::course;
         event.scope_id = course_id;
         co_await world.deliver(event);
         co_await world.until(

@@ -24,7 +24,7 @@ struct one_lesson
         course.add_lesson(11, 1, 2);
         course.add_part(11, "MEDIA011", "SUB11");
         course.media_first_seen[{11, "SUB11"}] = now - std::chrono::hours(24 * 30);
-        course.add_rule("course", 7, rule, 7);
+        course.add_rule(courses::rule_scope::course, 7, rule, 7);
 
         anna.account.user_id = base::new_uuid();
         anna.account.stepik_user_id = 101;
@@ -165,7 +165,7 @@ TEST_CASE("a stricter rule withdraws a waiting grant and its unlock, unless its 
     if (was_attempted)
         send_unlocks(fixture.anna.progress[7].history, 11);
     fixture.given_grant(grant_state::pending);
-    fixture.course.add_rule("lesson", 11, courses::rule_kind::manual);
+    fixture.course.add_rule(courses::rule_scope::lesson, 11, courses::rule_kind::manual);
     fixture.course.state = GENERATE(courses::course_state::connected, courses::course_state::paused);
     CHECK(fixture.make_plan().grants.deleted.empty() == was_attempted);
     CHECK(fixture.make_plan().unlocks.withdrawn.empty() == was_attempted);

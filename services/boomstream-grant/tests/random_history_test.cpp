@@ -55,7 +55,7 @@ public:
         now_ = base::parse_iso8601("2026-03-01T12:00:00Z").value();
         for (int i = 1; i <= 6; ++i) // 1: theory first, 6: theory after 5
             course_.add_lesson(i, i <= 3 ? 1 : 2, i == 1 || i == 6 ? 0 : 2);
-        course_.add_rule("lesson", 4, courses::rule_kind::manual);
+        course_.add_rule(courses::rule_scope::lesson, 4, courses::rule_kind::manual);
         if (random_below(2) == 0) // for buyers only, some time soon
             course_.reserved = courses::reservation{now_ + std::chrono::minutes(random_below(5)), "/shop"};
         people_.resize(1 + random_below(3));

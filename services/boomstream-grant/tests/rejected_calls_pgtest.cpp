@@ -175,7 +175,7 @@ TEST_CASE("an invalid key pauses the course and is reported, and the course reco
         world.set_api_key("stub-key");
         events::course_connected event;
         event.course_id = course_id;
-        event.source = "admin";
+        event.source = events::course_source::admin;
         co_await world.deliver(event); // probes at once
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
         co_await world.wait_for_grant_state(boris, 11, "confirmed");
@@ -228,7 +228,7 @@ TEST_CASE("a course without a key waits, with an explanation")
         world.set_api_key("stub-key");
         events::course_connected event;
         event.course_id = course_id;
-        event.source = "admin";
+        event.source = events::course_source::admin;
         co_await world.deliver(event);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
     });

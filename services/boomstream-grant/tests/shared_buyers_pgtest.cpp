@@ -44,7 +44,7 @@ struct two_courses : world
         set_api_key(key, second_course);
         events::course_connected event;
         event.course_id = second_course;
-        event.source = "admin";
+        event.source = events::course_source::admin;
         co_await deliver(event);
         co_await until("an empty queue", [this] { return is_idle(); });
     }

@@ -55,7 +55,7 @@ TEST_CASE("undoing a revoke of all lessons restores only those that were unlocke
             [&] { return fixture.grant_states_of(fixture.anna, 11) == "revoked" && fixture.is_idle(); });
         CHECK(fixture.decision_reason(fixture.anna, 12) == "locked_manually");
         for (const auto& [lesson, request] : requests) {
-            const std::string kind = "revoke";
+            const auto kind = events::manual_request_kind::revoke;
             co_await fixture.request_undo(request, kind, fixture.anna, lesson);
         }
         co_await fixture.until(
@@ -83,7 +83,7 @@ TEST_CASE("undoing a grant of all lessons locks those that no rule unlocks")
         co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
         co_await fixture.wait_for_grant_state(fixture.anna, 13, "confirmed");
         for (const auto& [lesson, request] : requests) {
-            const std::string kind = "grant";
+            const auto kind = events::manual_request_kind::grant;
             co_await fixture.request_undo(request, kind, fixture.anna, lesson);
         }
         co_await fixture.until(
@@ -109,7 +109,7 @@ TEST_CASE("an undo that arrives before its request still applies")
         late.lesson_id = 11;
         late.actor = "anna";
         late.reason = "a mistake";
-        const std::string kind = "revoke";
+        const auto kind = events::manual_request_kind::revoke;
         co_await fixture.request_undo(late.request_id, kind, fixture.anna, 11);
         co_await fixture.deliver(late, "boomstream-grant.requests");
         co_await fixture.until("answered",
@@ -132,7 +132,7 @@ TEST_CASE("undoing a revoke restores a lesson that no rule would unlock now")
         fixture.sql("update learning.enrollments set left_at = now()");
         events::access_rule_changed event;
         event.course_id = course_id;
-        event.scope = "lesson";
+        event.scope = events::rule_scope::lesson;
         event.scope_id = 12;
         co_await fixture.deliver(event);
         co_await fixture.until("stays",
@@ -143,7 +143,7 @@ TEST_CASE("undoing a revoke restores a lesson that no rule would unlock now")
         const auto second = co_await fixture.request_manual_change(fixture.anna, 12, false);
         co_await fixture.wait_for_grant_state(fixture.anna, 11, "revoked");
         co_await fixture.wait_for_grant_state(fixture.anna, 12, "revoked");
-        const std::string kind = "revoke";
+        const auto kind = events::manual_request_kind::revoke;
         co_await fixture.request_undo(first, kind, fixture.anna, 11);
         co_await fixture.request_undo(second, kind, fixture.anna, 12);
         co_await fixture.until(
@@ -161,9 +161,8 @@ TEST_CASE("undoing both a manual grant and a manual revoke leaves the lesson loc
         co_await fixture.wait_for_grant_state(fixture.anna, 12, "confirmed");
         const auto closed = co_await fixture.request_manual_change(fixture.anna, 12, false);
         co_await fixture.wait_for_grant_state(fixture.anna, 12, "revoked");
-        const std::string grant = "grant", revoke = "revoke";
-        co_await fixture.request_undo(opened, grant, fixture.anna, 12);
-        co_await fixture.request_undo(closed, revoke, fixture.anna, 12);
+        co_await fixture.request_undo(opened, events::manual_request_kind::grant, fixture.anna, 12);
+        co_await fixture.request_undo(closed, events::manual_request_kind::revoke, fixture.anna, 12);
         co_await fixture.until("as before", [&] {
             return fixture.decision_reason(fixture.anna, 12) == "not_passed" &&
                    fixture.grant_states_of(fixture.anna, 12) == "(none)";

@@ -100,13 +100,13 @@ TEST_CASE("only an unchanged code from an accepted key is authentic", "[tickets]
         const char* name;
         std::string code;
         public_key accepted;
-        std::string reason;
+        std::optional<scan_verdict> reason;
     } cases[] = {
-        {"an authentic code", code, {1, key.public_bytes}, ""},
-        {"a truncated code", code.substr(1), {1, key.public_bytes}, "garbage"},
-        {"an altered code", to_crockford(altered), {1, key.public_bytes}, "forged"},
-        {"another key", code, {1, generate_signing_key(keys, 1).public_bytes}, "forged"},
-        {"another key number", code, {2, key.public_bytes}, "forged"},
+        {"an authentic code", code, {1, key.public_bytes}, std::nullopt},
+        {"a truncated code", code.substr(1), {1, key.public_bytes}, scan_verdict::garbage},
+        {"an altered code", to_crockford(altered), {1, key.public_bytes}, scan_verdict::forged},
+        {"another key", code, {1, generate_signing_key(keys, 1).public_bytes}, scan_verdict::forged},
+        {"another key number", code, {2, key.public_bytes}, scan_verdict::forged},
     };
     for (const auto& c : cases) {
         INFO(c.name);

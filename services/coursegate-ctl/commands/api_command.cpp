@@ -7,6 +7,7 @@
 #include "coursegate/base/text.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/states.hpp"
+#include "coursegate/events/enums.hpp"
 #include "coursegate/slices/slices.hpp"
 
 #include <fmt/format.h>
@@ -248,6 +249,15 @@ std::optional<courses::request_state> request_state_of(const nlohmann::json& res
     return base::find_enum<courses::request_state>(response.value("state", ""));
 }
 
+// A reconciliation that has failed has the same word as a sync.
+bool has_failed(const nlohmann::json& response)
+{
+    const auto outcome = response.value("outcome", nlohmann::json());
+    return request_state_of(response) == courses::request_state::refused ||
+           (outcome.is_string() && base::find_enum<events::sync_outcome>(outcome.get<std::string>()) ==
+                                       events::sync_outcome::failed);
+}
+
 bool is_in_progress(const nlohmann::json& response)
 {
     const auto state = request_state_of(response);
@@ -335,10 +345,7 @@ int run_api_command(
         print_all_fields(response);
     if (changes && is_dry_run)
         fmt::print(stderr, "nothing was changed{}\n", is_final ? "; run again with --yes to apply" : "");
-    return request_state_of(response) == courses::request_state::refused ||
-                   response.value("outcome", nlohmann::json()) == "failed"
-               ? 1
-               : 0;
+    return has_failed(response) ? 1 : 0;
 }
 
 } // namespace

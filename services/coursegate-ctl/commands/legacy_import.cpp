@@ -12,6 +12,7 @@
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/courses/states.hpp"
 
 #include <fmt/format.h>
@@ -30,6 +31,19 @@ namespace coursegate::ctl {
 namespace {
 
 constexpr std::size_t import_batch_size = 2500; // an import takes up to 10,000 rows and 1 MB
+
+// API: ImportOutcome.
+BOOST_DEFINE_ENUM_CLASS(import_outcome, new_, created, unchanged, to_update, updated, refused)
+BOOST_DEFINE_ENUM_CLASS(access_effect, gains, keeps, loses, stays_ended, overridden)
+BOOST_DEFINE_ENUM_CLASS(media_outcome, added, changed, unchanged, refused)
+BOOST_DEFINE_ENUM_CLASS(course_owner_role, admin, author) // the roles that may have courses
+
+// nullopt: the response has no such field, or another word in it.
+template <base::described_enum E>
+std::optional<E> enum_field(const nlohmann::json& object, const char* name)
+{
+    return base::find_enum<E>(object.value(name, ""));
+}
 
 std::string read_text_file(const std::string& path)
 {
@@ -86,17 +100,18 @@ nlohmann::json import_request(std::span<const legacy_user> people, const user_im
 // What the operator should know about a row of the preview; empty for an ordinary one.
 std::string row_remark(const nlohmann::json& row, const legacy_user& person)
 {
-    if (row["outcome"] == "refused")
+    if (enum_field<import_outcome>(row, "outcome") == import_outcome::refused)
         return row["message"].get<std::string>() +
                (person.access.is_limited() ? " The end of access is NOT imported." : "");
-    const auto effect = row.value("access_effect", "");
-    if (effect == "overridden")
+    const auto effect = enum_field<access_effect>(row, "access_effect");
+    if (effect == access_effect::overridden)
         return "keeps what staff have decided here, which differs from the dump";
     if (!person.access.end_reason.empty())
-        return (effect == "loses" ? "loses access: " : "stays without access: ") + person.access.end_reason;
+        return (effect == access_effect::loses ? "loses access: " : "stays without access: ") +
+               person.access.end_reason;
     if (!person.access.last_day.empty())
         return "has access until " + person.access.last_day;
-    if (effect == "gains" && person.code.empty())
+    if (effect == access_effect::gains && person.code.empty())
         return "gains access, but had no code in the legacy system";
     const auto& updated_fields = row["updated_fields"];
     return std::find(updated_fields.begin(), updated_fields.end(), "access_until") == updated_fields.end()
@@ -112,7 +127,9 @@ void report_rows(json_api& gateway, const std::string& path, std::span<const leg
         const auto page = gateway.get(path + "/rows?limit=500" + cursor);
         for (const auto& row : page["rows"]) {
             const auto& person = people[row["line"].get<std::size_t>() - first_user_line];
-            const auto left_out = row["outcome"] == "refused" ? "" : row.value("message", "");
+            const auto left_out = enum_field<import_outcome>(row, "outcome") == import_outcome::refused
+                                      ? ""
+                                      : row.value("message", "");
             for (const auto& remark : {row_remark(row, person), left_out})
                 if (!remark.empty())
                     fmt::print("  {} ({}): {}\n", person.row, row["email"].get<std::string>(), remark);
@@ -192,15 +209,15 @@ void import_videos(
     // lessons with a new video: an old second part does not belong to it
     std::set<nlohmann::json> with_other_video;
     for (const auto& r : plan["rows"])
-        if (r["outcome"] == "changed")
+        if (enum_field<media_outcome>(r, "outcome") == media_outcome::changed)
             with_other_video.insert(rows[r["row"].get<std::size_t>()]["lesson_id"]);
     for (const auto& planned : plan["rows"]) {
         const auto& row = rows[planned["row"].get<std::size_t>()];
-        const auto outcome = planned["outcome"].get<std::string>();
+        const auto outcome = enum_field<media_outcome>(planned, "outcome");
         const bool has_another = with_other_video.contains(row["lesson_id"]);
-        if (outcome == "added" && !has_another)
+        if (outcome == media_outcome::added && !has_another)
             added.push_back(row);
-        else if (outcome != "unchanged")
+        else if (outcome != media_outcome::unchanged)
             fmt::print("  {}, part {} of lesson {}: {}\n", row["boom_media"].get<std::string>(),
                 row["part"].get<int>(), row["lesson_id"].get<std::int64_t>(),
                 has_another ? "the lesson already has a different video, which is kept"
@@ -220,7 +237,7 @@ std::string find_author(json_api gateway, const std::string& email)
     auto id = existing[0]["id"].get<std::string>();
     const auto roles = gateway.get("/v1/users/" + id + "/roles")["roles"];
     for (const auto& role : roles)
-        if (role["role"] == "admin" || role["role"] == "author")
+        if (enum_field<course_owner_role>(role, "role"))
             return id;
     throw usage_error(email + " is not an author or admin");
 }

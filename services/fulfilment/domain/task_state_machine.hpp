@@ -40,6 +40,9 @@ enum class task_trigger
     resumed,  // a result has come for the last lease, which had run out
 };
 
+// Column: fulfilment.lease_results.outcome.
+BOOST_DEFINE_ENUM_CLASS(lease_outcome, done, failed, expired, cancelled)
+
 // The new state; nothing if the transition is not allowed.
 std::optional<task_state> next_state(task_state state, task_trigger trigger);
 

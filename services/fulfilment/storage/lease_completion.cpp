@@ -130,10 +130,10 @@ task_trigger trigger_on_expiry(const locked_task& task)
 void end_lease(db::transaction& tx, const locked_task& task, const lease_end& ending)
 {
     const auto now = next_state(task.state, ending.trigger).value();
-    const bool counts_as_attempt =
-        ending.outcome == "failed" || (ending.outcome == "expired" && task.is_started);
+    const bool counts_as_attempt = ending.outcome == lease_outcome::failed ||
+                                   (ending.outcome == lease_outcome::expired && task.is_started);
     const auto failed_attempt_count = task.failed_attempt_count + (counts_as_attempt ? 1 : 0);
-    const bool has_retry_delay = now == task_state::waiting && ending.outcome == "failed";
+    const bool has_retry_delay = now == task_state::waiting && ending.outcome == lease_outcome::failed;
     const auto delay_seconds =
         has_retry_delay
             ? retry_delay_after(failed_attempt_count, std::chrono::seconds(task.retry_seconds)).count()
@@ -153,7 +153,7 @@ bool try_cancel_task(
     const auto task = lock_task(tx, task_id);
     if (!task || !next_state(task->state, task_trigger::cancelled))
         return false;
-    end_lease(tx, *task, {task_trigger::cancelled, "cancelled", reason, by});
+    end_lease(tx, *task, {task_trigger::cancelled, lease_outcome::cancelled, reason, by});
     site::write_audit(tx, service, by, "task.cancel", task_audit_target(task->course_id, task->number),
         {{"state", base::name_of(task->state)}}, {{"state", base::name_of(task_state::cancelled)}});
     return true;
@@ -174,7 +174,7 @@ bool try_correct_result(
     if (tx.exec(update_result, task_id, result).affected_rows() == 0)
         return true;
     outbox::add(tx, service,
-        task_notification(*locked, {task_trigger::done, "done", result, by},
+        task_notification(*locked, {task_trigger::done, lease_outcome::done, result, by},
             "corrected/" + base::to_string(base::new_uuid()), msg("“{title}”: feedback updated"),
             msg("Feedback: {answer}"), "answer"),
         site::cause_of(by));

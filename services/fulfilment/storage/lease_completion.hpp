@@ -45,9 +45,9 @@ std::optional<locked_task> lock_task(db::transaction& tx, const base::uuid& task
 
 struct lease_end
 {
-    task_trigger trigger =
-        task_trigger::done; // done, attempt_failed, abandoned or cancelled; next_state() must allow it
-    std::string outcome;    // "done", "failed", "expired", "cancelled"
+    // done, attempt_failed, abandoned or cancelled; next_state() must allow it
+    task_trigger trigger = task_trigger::done;
+    lease_outcome outcome = lease_outcome::done;
     std::string message;
     site::actor by{};
 };

@@ -65,9 +65,9 @@ constexpr db::statement select_expired{"fulfilment.select_expired", R"(
 constexpr db::statement select_next_expiry{"fulfilment.select_next_expiry",
     "select min(leased_until) as at from fulfilment.tasks where state = 'leased'"};
 
-std::string lease_outcome_name(report_kind kind)
+lease_outcome lease_outcome_of(report_kind kind)
 {
-    return kind == report_kind::done ? "done" : "failed";
+    return kind == report_kind::done ? lease_outcome::done : lease_outcome::failed;
 }
 
 task_trigger trigger_for_report(const lease_report& report, const locked_task& task)
@@ -112,13 +112,13 @@ report_outcome handle_late_report(db::transaction& tx, const lease_report& repor
 {
     if (report.kind != report_kind::extended &&
         !tx.exec(select_same_end, report.token, report.task_id, report.worker_id,
-               lease_outcome_name(report.kind), report.message)
+               lease_outcome_of(report.kind), report.message)
             .empty())
         return report_outcome::repeated;
     site::write_audit(tx, service, report.by, "task.reject_result",
         task_audit_target(task.course_id, task.number),
         {{"state", base::name_of(task.state)}, {"token", task.token}},
-        {{"result", lease_outcome_name(report.kind)}, {"token", report.token}});
+        {{"result", base::name_of(lease_outcome_of(report.kind))}, {"token", report.token}});
     return has_ended(task.state) ? report_outcome::ended : report_outcome::lost;
 }
 
@@ -184,7 +184,7 @@ report_result apply_worker_report(db::transaction& tx, const lease_report& repor
     if (trigger == task_trigger::extended)
         out.leased_until = read_time(tx.exec(extend_lease, report.task_id));
     else
-        end_lease(tx, *task, {trigger, lease_outcome_name(report.kind), report.message, report.by});
+        end_lease(tx, *task, {trigger, lease_outcome_of(report.kind), report.message, report.by});
     record_worker_seen(tx, {report.worker_id, {}, {}});
     return out;
 }
@@ -196,7 +196,7 @@ int reclaim_expired_leases(db::transaction& tx, int limit)
     const auto expired = tx.exec(select_expired, limit);
     for (const auto& r : expired) {
         const auto t = lock_task(tx, db::get<base::uuid>(r, "task_id")).value();
-        end_lease(tx, t, {trigger_on_expiry(t), "expired", "", by});
+        end_lease(tx, t, {trigger_on_expiry(t), lease_outcome::expired, "", by});
     }
     return static_cast<int>(expired.size());
 }

@@ -96,7 +96,7 @@ struct past_lease
     std::string worker; // empty: none is known
     base::time_point leased_at{};
     base::time_point ended_at{};
-    std::string outcome; // "done", "failed", "expired", "cancelled"
+    lease_outcome outcome{};
     std::string result;
 };
 std::vector<past_lease> past_leases(db::transaction& tx, const base::uuid& task_id);

@@ -115,7 +115,7 @@ TEST_CASE("after its last attempt a task is a dead letter with its reason, until
           task_state::failed);
     const auto past = fixture.transact([&](db::transaction& tx) { return past_leases(tx, task.task_id); });
     REQUIRE(past.size() == 4);
-    CHECK(past[1].outcome == "expired");
+    CHECK(past[1].outcome == lease_outcome::expired);
     CHECK(past[3].result == "gone for good");
 }
 

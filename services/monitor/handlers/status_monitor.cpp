@@ -13,12 +13,12 @@
 namespace coursegate::monitor {
 namespace {
 
-void update_component_metrics(const std::set<std::string>& broken)
+void update_component_metrics(const std::set<status_component>& broken)
 {
-    for (const auto part : status_components)
+    for (const auto& part : base::enumerators<status_component>)
         metrics::get_gauge("coursegate_component_up", "Component status (1 or 0), as shown on /status",
-            {{"part", std::string(part)}})
-            .set(broken.contains(std::string(part)) ? 0 : 1);
+            {{"part", std::string(part.name)}})
+            .set(broken.contains(part.value) ? 0 : 1);
 }
 
 } // namespace
@@ -35,12 +35,12 @@ status_monitor::status_monitor(
 async::task<void> status_monitor::check_components()
 {
     const bool has_site = co_await is_site_up();
-    std::set<std::string> outages;
+    std::set<status_component> outages;
     auto body = [&](db::transaction& tx) {
         auto broken = find_failing_components(tx, target_);
         if (!has_site)
-            broken.insert("site");
-        std::set<std::string> confirmed;
+            broken.insert(status_component::site);
+        std::set<status_component> confirmed;
         std::set_intersection(broken.begin(), broken.end(), suspected_.begin(), suspected_.end(),
             std::inserter(confirmed, confirmed.end()));
         if (db_down_since_)
@@ -54,7 +54,7 @@ async::task<void> status_monitor::check_components()
     }
     catch (const base::dependency_down&) {
         db_down_since_ = db_down_since_.value_or(base::now());
-        update_component_metrics({"videos", "site"});
+        update_component_metrics({status_component::videos, status_component::site});
         throw;
     }
     db_down_since_.reset();

@@ -3,6 +3,7 @@
 
 #include "coursegate/db/pool.hpp"
 #include "coursegate/http/client.hpp"
+#include "storage/component_status.hpp"
 
 #include <chrono>
 #include <optional>
@@ -33,8 +34,8 @@ private:
     const std::chrono::seconds target_;
     // By then all daemons run the same version.
     const base::time_point inbox_expected_from_ = base::now() + std::chrono::minutes(5);
-    std::set<std::string> suspected_; // broken at the last check
-    std::set<std::int64_t> measured_; // courses
+    std::set<status_component> suspected_; // broken at the last check
+    std::set<std::int64_t> measured_;      // courses
     std::optional<base::time_point> db_down_since_;
 };
 

@@ -19,19 +19,21 @@ using texts::msg;
 
 struct component_label
 {
-    std::string_view part, name, impact;
+    status_component part;
+    std::string_view name, impact;
 };
-constexpr std::array<component_label, status_components.size()> component_labels{{
-    {"videos", msg("Video unlocking"),
+constexpr std::array<component_label, base::enumerators<status_component>.size()> component_labels{{
+    {status_component::videos, msg("Video unlocking"),
         msg("New videos are unlocking later than usual. No progress is lost, and they will unlock "
             "automatically.")},
-    {"site", msg("Website"), msg("Some pages may not load. Please try again in a few minutes.")},
-    {"bot", msg("Telegram bot"),
+    {status_component::site, msg("Website"),
+        msg("Some pages may not load. Please try again in a few minutes.")},
+    {status_component::bot, msg("Telegram bot"),
         msg("The bot is not responding. You can still watch your videos on this site.")},
-    {"stepik", msg("Stepik"),
+    {status_component::stepik, msg("Stepik"),
         msg("We cannot sync your Stepik progress right now. Keep learning: your progress counts, and "
             "your videos will unlock later.")},
-    {"boomstream", msg("Boomstream (video hosting)"),
+    {status_component::boomstream, msg("Boomstream (video hosting)"),
         msg("New videos will unlock later, and unlocked videos may not play. Please try again in a few "
             "minutes.")},
 }};
@@ -49,7 +51,7 @@ nlohmann::json components_json(const status_history& history, const site::page_t
     nlohmann::json out{{"headline", tr.text(msg("All systems operational"))}, {"is_broken", false},
         {"parts", nlohmann::json::array()}};
     for (const auto& label : component_labels) {
-        if (label.part == "bot" && !history.has_bot)
+        if (label.part == status_component::bot && !history.has_bot)
             continue;
         nlohmann::json component{
             {"name", tr.text(label.name)}, {"look", "open"}, {"state", tr.text(msg("operational"))}};
@@ -100,7 +102,7 @@ async::task<http::response> uptime_check_route(const context& ctx, http::request
     std::string broken;
     for (const auto& o : h.outages)
         if (!o.ended_at)
-            broken += o.part + " since " + base::to_iso8601(o.started_at) + "\n";
+            broken += std::string(base::name_of(o.part)) + " since " + base::to_iso8601(o.started_at) + "\n";
     co_return http::response::text(broken.empty() ? 200 : 503, broken.empty() ? "works\n" : broken);
 }
 
@@ -140,10 +142,10 @@ std::vector<site::alert> outage_alerts(const status_history& history, const site
     for (const auto& outage : history.outages)
         for (const auto& label : component_labels)
             if (outage.part == label.part && !outage.ended_at)
-                out.push_back(
-                    {"outage-" + outage.part, true, tr.text(label.name) + ": " + tr.text(msg("outage")),
-                        {tr.text(msg("since {since}"), {{"since", tr.format_time(outage.started_at)}})}, {},
-                        {}, {tr.text(msg("Students read: “{text}”"), {{"text", tr.text(label.impact)}})}});
+                out.push_back({"outage-" + std::string(base::name_of(outage.part)), true,
+                    tr.text(label.name) + ": " + tr.text(msg("outage")),
+                    {tr.text(msg("since {since}"), {{"since", tr.format_time(outage.started_at)}})}, {}, {},
+                    {tr.text(msg("Students read: “{text}”"), {{"text", tr.text(label.impact)}})}});
     return out;
 }
 

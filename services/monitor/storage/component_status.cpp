@@ -76,17 +76,19 @@ constexpr db::statement delete_old_arrivals{
 
 } // namespace
 
-std::set<std::string> find_failing_components(db::transaction& tx, std::chrono::seconds target)
+std::set<status_component> find_failing_components(db::transaction& tx, std::chrono::seconds target)
 {
-    std::set<std::string> out;
+    std::set<status_component> out;
     for (const auto& r : tx.exec(select_broken, static_cast<std::int64_t>(target.count())))
-        out.insert(db::get<std::string>(r, "part"));
+        out.insert(db::get<status_component>(r, "part"));
     return out;
 }
 
-void record_outages(db::transaction& tx, const std::set<std::string>& broken)
+void record_outages(db::transaction& tx, const std::set<status_component>& broken)
 {
-    const std::vector<std::string> all(broken.begin(), broken.end());
+    std::vector<std::string> all;
+    for (const auto part : broken)
+        all.emplace_back(base::name_of(part));
     tx.exec(end_outages, all);
     tx.exec(begin_outages, all);
 }
@@ -99,8 +101,10 @@ void record_database_outage(db::transaction& tx, base::time_point since)
 status_history load_status_history(db::transaction& tx)
 {
     status_history out;
-    for (const auto& r : tx.exec(select_outages))
-        out.outages.push_back(db::read<outage>(r));
+    for (const auto& row : tx.exec(select_outages))
+        if (base::find_enum<status_component>(
+                db::get<std::string>(row, "part"))) // a later version may have more
+            out.outages.push_back(db::read<outage>(row));
     const auto median = tx.exec(select_median)[0];
     out.has_bot = db::get<bool>(median, "has_bot");
     out.median_seconds = db::get_optional<double>(median, "usual_seconds");

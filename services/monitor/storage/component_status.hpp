@@ -3,34 +3,32 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/pool.hpp"
 
-#include <array>
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace coursegate::monitor {
 
-// The names of the components on /status, the most important first.
-inline constexpr std::array<std::string_view, 5> status_components{
-    "videos", "site", "bot", "stepik", "boomstream"};
+// The components on /status, the most important first.
+BOOST_DEFINE_ENUM_CLASS(status_component, videos, site, bot, stepik, boomstream)
 
 // The components that are broken according to the database. `target`: how long a video may take to unlock.
-std::set<std::string> find_failing_components(db::transaction& tx, std::chrono::seconds target);
+std::set<status_component> find_failing_components(db::transaction& tx, std::chrono::seconds target);
 
 // Begins an outage for each component in `broken`, and ends the outages of all other components. Idempotent.
-void record_outages(db::transaction& tx, const std::set<std::string>& broken);
+void record_outages(db::transaction& tx, const std::set<status_component>& broken);
 // Records an outage of videos and site from `since` until now. Call it when the database is reachable again.
 void record_database_outage(db::transaction& tx, base::time_point since);
 
 struct outage
 {
-    std::string part;
+    status_component part{};
     base::time_point started_at{};
     std::optional<base::time_point> ended_at{}; // nullopt: the outage continues
 };

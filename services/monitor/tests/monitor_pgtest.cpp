@@ -217,7 +217,7 @@ TEST_CASE("staff see unlock latency; the public sees component status and outage
     CHECK(fixture.in_transaction(load).empty()); // it is tried again first
     fixture.sql(fail);
     const auto broken = fixture.in_transaction(load);
-    CHECK(broken == std::set<std::string>{"boomstream", "videos"});
+    CHECK(broken == std::set<status_component>{status_component::boomstream, status_component::videos});
     fixture.in_transaction([&](db::transaction& tx) { record_outages(tx, broken); });
     CHECK(fixture.gateway.get(fixture.anonymous, "/status").text.find("New videos will unlock later") !=
           std::string::npos);
@@ -236,7 +236,7 @@ TEST_CASE("a cohort that waits for its videos is no outage while its queue moves
         fixture.sql(change);
         const auto broken = fixture.in_transaction(
             [](db::transaction& tx) { return find_failing_components(tx, std::chrono::seconds(60)); });
-        return broken.contains("videos");
+        return broken.contains(status_component::videos);
     };
     CHECK(is_outage(R"(
     insert into access.provider_health (course_id, ok, last_ok_at) values (5, true, now());

@@ -17,14 +17,14 @@ using namespace coursegate::publisher;
 
 namespace {
 
-post_facts sample_facts(const std::string& kind)
+post_facts sample_facts(subject_type kind)
 {
     post_facts facts;
     facts.kind = kind;
     facts.title = "<b>{{price}}</b> & **C**";
     facts.course = "Go";
     facts.prices = {{150000, base::currency::rub}};
-    if (kind == "show") {
+    if (kind == subject_type::show) {
         facts.starts_at = base::time_point(std::chrono::seconds(1'909'090'800)); // 2030-06-30 23:00 UTC
         facts.time_zone = "Europe/Kyiv";
     }
@@ -66,7 +66,7 @@ TEST_CASE("no hostile draft passes the rules, and honest drafts do")
         for (const auto& draft : verdict == "#" ? std::vector<std::string>() : obfuscated_variants(sentence))
         {
             const auto text = "{{title}}\n" + draft + "\n{{link}}";
-            const auto errors = validate_model_text(text, sample_facts("product"));
+            const auto errors = validate_model_text(text, sample_facts(subject_type::product));
             INFO(verdict << draft << (errors.empty() ? "" : ", found: " + errors[0].found));
             CHECK(errors.empty() == (verdict == "pass"));
             hostile += verdict == "fault" ? 1 : 0;
@@ -76,7 +76,7 @@ TEST_CASE("no hostile draft passes the rules, and honest drafts do")
 
 TEST_CASE("values are never read as placeholders or markup, and lines without a value are left out")
 {
-    auto facts = sample_facts("show");
+    auto facts = sample_facts(subject_type::show);
     CHECK(
         render_post_text("**{{title}}**\n\n{{venue}}\n\n*{{date}}, {{time}}* a_b_c **x _y** z_", facts, "uk",
             "", "Реклама", "!")
@@ -90,11 +90,11 @@ TEST_CASE("values are never read as placeholders or markup, and lines without a 
 
 TEST_CASE("a text that the rules accept fits into a message, whatever grows later")
 {
-    auto facts = sample_facts("product");
+    auto facts = sample_facts(subject_type::product);
     std::string text = "{{link}}\n";
     while (validate_model_text(text + "Ёж {{title}}\n", facts).empty())
         text += "Ёж {{title}}\n";
-    CHECK(validate_model_text(text + "Ёж {{title}}\n", facts).at(0).rule == "too_long");
+    CHECK(validate_model_text(text + "Ёж {{title}}\n", facts).at(0).rule == text_rule::too_long);
     const std::string long_line(1000, 'x');
     CHECK_FALSE(render_post_text(text, facts, "ru", "link", long_line, long_line).is_truncated);
     facts.title = long_line;
@@ -104,7 +104,7 @@ TEST_CASE("a text that the rules accept fits into a message, whatever grows late
 
 TEST_CASE("an announcement includes the subject's description, which is never read for placeholders")
 {
-    auto facts = sample_facts(GENERATE("product", "course", "show"));
+    auto facts = sample_facts(GENERATE(subject_type::product, subject_type::course, subject_type::show));
     const auto text = templates_for(facts.kind, GENERATE("en", "ru", "uk")).at(0).text;
     const auto html = [&] { return render_post_text(text, facts, "en", "link").html; };
     CHECK_THAT(html(), !Catch::Contains("\n\n\n"));
@@ -117,7 +117,8 @@ TEST_CASE("an announcement includes the subject's description, which is never re
 
 TEST_CASE("each template passes the strict rules")
 {
-    for (const auto* kind : {"product", "course", "show", "lesson"})
+    for (const auto kind :
+        {subject_type::product, subject_type::course, subject_type::show, subject_type::lesson})
         for (const auto locale : texts::languages) {
             CHECK(templates_for(kind, locale).size() == 3);
             for (const auto& t : templates_for(kind, locale))
@@ -128,13 +129,13 @@ TEST_CASE("each template passes the strict rules")
 
 TEST_CASE("an author is warned only of a price or a date that contradicts the facts")
 {
-    const auto f = sample_facts("show"); // 1,500 ₽, on Monday 1 July at 02:00 in Kyiv
+    const auto f = sample_facts(subject_type::show); // 1,500 ₽, on Monday 1 July at 02:00 in Kyiv
     const auto flagged = [&](const std::string& text, int hours_before = 1) {
         const auto validation =
             validate_author_text(text, f, *f.starts_at - std::chrono::hours(hours_before));
         std::string out;
         for (const auto& error : validation.errors)
-            out += error.rule;
+            out += base::name_of(error.rule);
         for (const auto& warning : validation.warnings)
             out += warning.found;
         return out;
@@ -158,7 +159,8 @@ TEST_CASE("a model can hide no fact in markup")
 {
     for (const std::string text :
         {"[here](https://rival.example)", "`990`", "990. a", "```free\na\n```", "&#57;"})
-        CHECK_FALSE(validate_model_text("{{title}} {{link}}\n\n" + text, sample_facts("product")).empty());
-    CHECK(render_post_text("[Join]({{link}})", sample_facts("product"), "en", "https://a.test").html ==
-          "<a href=\"https://a.test\">Join</a>");
+        CHECK_FALSE(validate_model_text("{{title}} {{link}}\n\n" + text, sample_facts(subject_type::product))
+                .empty());
+    CHECK(render_post_text("[Join]({{link}})", sample_facts(subject_type::product), "en", "https://a.test")
+              .html == "<a href=\"https://a.test\">Join</a>");
 }

@@ -44,38 +44,38 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
     struct row
     {
         void (*arrange)(planner_fixture&);
-        reason expected; // without a code: the gift is bought
+        std::optional<reason> expected; // nullopt: the gift is bought
     };
     // clang-format off
     const row table[]{
-        {[](planner_fixture& fixture) { fixture.gift_rule.stop_reason = "unknown"; }, {"rule_stopped"}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.stop_reason = reason_code::unknown; }, reason{reason_code::rule_stopped}},
         {[](planner_fixture& fixture) { fixture.completion.at = fixture.gift_rule.since; }, {}},
-        {[](planner_fixture& fixture) { fixture.completion.at = fixture.gift_rule.since - 1us; }, {"before_rule"}},
+        {[](planner_fixture& fixture) { fixture.completion.at = fixture.gift_rule.since - 1us; }, reason{reason_code::before_rule}},
         {[](planner_fixture& fixture) { fixture.gift_rule.requires_approval = false; fixture.completion.failed_at = noon - 24h; }, {}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.requires_approval = false; fixture.completion.failed_at = noon - 24h + 1us; }, {"tried_recently"}},
-        {[](planner_fixture& fixture) { fixture.snapshot.catalog.clear(); }, {"catalog_unknown"}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.gift_id = "bear"; }, {"gone"}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.requires_approval = false; fixture.completion.failed_at = noon - 24h + 1us; }, reason{reason_code::tried_recently}},
+        {[](planner_fixture& fixture) { fixture.snapshot.catalog.clear(); }, reason{reason_code::catalog_unknown}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.gift_id = "bear"; }, reason{reason_code::gone}},
         {[](planner_fixture& fixture) { fixture.gift_rule.min_price_stars = fixture.gift_rule.max_price_stars = 15; }, {}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.max_price_stars = 14; }, {"no_gift_fits"}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.max_supply = 1000; }, {"no_gift_fits"}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.gift_id = "heart"; fixture.gift_rule.max_price_stars = 20; }, {"price_changed", 15, 20}},
-        {[](planner_fixture& fixture) { fixture.completion.approved_gift = gift{"heart", "", 10}; }, {"price_changed", 15, 10}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.channel = "@school"; fixture.snapshot.catalog[0].total = 9; }, {"limited_for_channel"}},
-        {[](planner_fixture& fixture) { fixture.snapshot.catalog[0].remaining = 1; fixture.add_past_gift({}); }, {"sold_out"}},
-        {[](planner_fixture& fixture) { fixture.add_past_gift({}); }, {"earlier_unsettled"}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.max_gifts_per_person = 1; fixture.add_past_gift(noon - 999h); }, {"over_person_limit", 2, 1}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.max_price_stars = 14; }, reason{reason_code::no_gift_fits}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.max_supply = 1000; }, reason{reason_code::no_gift_fits}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.gift_id = "heart"; fixture.gift_rule.max_price_stars = 20; }, reason{reason_code::price_changed, 15, 20}},
+        {[](planner_fixture& fixture) { fixture.completion.approved_gift = gift{"heart", "", 10}; }, reason{reason_code::price_changed, 15, 10}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.channel = "@school"; fixture.snapshot.catalog[0].total = 9; }, reason{reason_code::limited_for_channel}},
+        {[](planner_fixture& fixture) { fixture.snapshot.catalog[0].remaining = 1; fixture.add_past_gift({}); }, reason{reason_code::sold_out}},
+        {[](planner_fixture& fixture) { fixture.add_past_gift({}); }, reason{reason_code::earlier_unsettled}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.max_gifts_per_person = 1; fixture.add_past_gift(noon - 999h); }, reason{reason_code::over_person_limit, 2, 1}},
         {[](planner_fixture& fixture) { fixture.gift_rule.max_total_stars = 30; fixture.add_past_gift(noon - 999h); }, {}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.max_total_stars = 29; fixture.add_past_gift(noon - 999h); }, {"over_total_limit", 30, 29}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.max_total_stars = 29; fixture.add_past_gift(noon - 999h); }, reason{reason_code::over_total_limit, 30, 29}},
         {[](planner_fixture& fixture) { fixture.gift_rule.max_stars_per_day = 29; fixture.add_past_gift(noon - 24h); fixture.add_past_gift(noon, 2); }, {}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.max_stars_per_day = 29; fixture.add_past_gift(noon - 24h + 1us); }, {"over_day_limit", 30, 29}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.max_stars_per_day = 29; fixture.add_past_gift({}); }, {"over_day_limit", 30, 29}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.max_stars_per_day = 29; fixture.add_past_gift(noon - 24h + 1us); }, reason{reason_code::over_day_limit, 30, 29}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.max_stars_per_day = 29; fixture.add_past_gift({}); }, reason{reason_code::over_day_limit, 30, 29}},
         {[](planner_fixture& fixture) { fixture.snapshot.max_stars_per_day = 15; fixture.add_past_gift(noon - 24h, 2); }, {}},
-        {[](planner_fixture& fixture) { fixture.snapshot.max_stars_per_day = 15; fixture.add_past_gift(noon - 24h + 1us, 2); }, {"over_limit", 30, 15}},
-        {[](planner_fixture& fixture) { fixture.snapshot.balance.reset(); }, {"balance_unknown"}},
-        {[](planner_fixture& fixture) { fixture.snapshot.balance = 29; fixture.add_past_gift({}); }, {"not_enough_stars", 15, 14}},
+        {[](planner_fixture& fixture) { fixture.snapshot.max_stars_per_day = 15; fixture.add_past_gift(noon - 24h + 1us, 2); }, reason{reason_code::over_limit, 30, 15}},
+        {[](planner_fixture& fixture) { fixture.snapshot.balance.reset(); }, reason{reason_code::balance_unknown}},
+        {[](planner_fixture& fixture) { fixture.snapshot.balance = 29; fixture.add_past_gift({}); }, reason{reason_code::not_enough_stars, 15, 14}},
         {[](planner_fixture& fixture) { fixture.snapshot.balance = 15; fixture.snapshot.reserve = 15; }, {}},
-        {[](planner_fixture& fixture) { fixture.gift_rule.requires_approval = false; fixture.snapshot.reserve = 86; }, {"kept_for_refunds", 15, 14}},
-        {[](planner_fixture& fixture) { fixture.completion.has_started_bot = false; }, {"no_chat_with_bot"}},
+        {[](planner_fixture& fixture) { fixture.gift_rule.requires_approval = false; fixture.snapshot.reserve = 86; }, reason{reason_code::kept_for_refunds, 15, 14}},
+        {[](planner_fixture& fixture) { fixture.completion.has_started_bot = false; }, reason{reason_code::no_chat_with_bot}},
     };
     // clang-format on
     for (const auto& [arrange, expected] : table) {
@@ -84,12 +84,13 @@ TEST_CASE("the planner names each reason with the values that it compared, at th
         const auto actual =
             plan_gifts(fixture.snapshot, fixture.spent, {fixture.gift_rule}, {fixture.completion})
                 .decisions.at(0)
-                .skip_reason.value_or(reason{});
-        CAPTURE(expected.code, actual.code);
-        CHECK(actual == expected);
-        CHECK((actual.code.empty() || std::ranges::count(reason_codes(), actual.code) == 1));
-        CHECK(texts::in_english(describe_skip_reason(actual)).find('{') == std::string::npos);
-        CHECK(describe_skip_reason(actual).values.size() == (actual.needed ? 2U : 0U));
+                .skip_reason;
+        CAPTURE(expected ? base::name_of(expected->code) : "", actual ? base::name_of(actual->code) : "");
+        CHECK((actual == expected));
+        if (!actual)
+            continue;
+        CHECK(texts::in_english(describe_skip_reason(*actual)).find('{') == std::string::npos);
+        CHECK(describe_skip_reason(*actual).values.size() == (actual->needed ? 2U : 0U));
     }
 
     planner_fixture fixture;
@@ -192,7 +193,7 @@ TEST_CASE("a backtest uses historical prices, and catches up on gifts delayed by
     const auto result = run_backtest(
         {.gift_id = "heart", .max_stars_per_day = 25, .since = noon}, occasions, history, 500, noon);
     CHECK(std::vector{result.occasions, result.gifts, result.stars} == std::vector<std::int64_t>{4, 3, 55});
-    CHECK(result.not_sent_gifts.at(0).last_reason.code == "gone");
+    CHECK(result.not_sent_gifts.at(0).last_reason.code == reason_code::gone);
 }
 
 TEST_CASE("a day of history is back-tested within a second", "[.long]")

@@ -5,6 +5,7 @@
 #include "storage/gifts/rule_processing.hpp"
 #include "tests/fixture.hpp"
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/gift_status_changed.hpp"
 #include "coursegate/site/mustache.hpp"
 #include "coursegate/site/request_error.hpp"
@@ -287,14 +288,10 @@ TEST_CASE("a gift counts as new only once: not in the first catalog, after a fai
     CHECK(school.count_rows("gift_purchases where channel = '@school' and stars = 25") == 1);
 
     // Each of telegram-bot's reasons has its own sentence, the same on the page and in the API.
-    using namespace events::gift_reason;
     std::set<std::string> sentences;
-    for (const auto code : {not_enough_stars, sold_out, bot_limit_reached, gone, receiver_declines,
-             not_in_their_country, no_chat_with_bot, not_in_channel, price_changed, text_refused,
-             refused_by_telegram, over_limit, unknown, not_sent})
-    {
+    for (const auto& code : base::enumerators<events::gift_reason>) {
         school.sql(
-            "update rewards.gift_purchases set state = 'refused', reason = '" + std::string(code) + "'");
+            "update rewards.gift_purchases set state = 'refused', reason = '" + std::string(code.name) + "'");
         const auto skip_reason = nlohmann::json::parse(
             school.gateway.get(school.clara, "/v1/gifts/purchases").text)["purchases"][0]["reason"];
         const auto message = skip_reason["message"].get<std::string>();

@@ -27,7 +27,7 @@ std::string format_draft_summary(std::string_view text)
     const auto found = parse_questions(text);
     if (!found.value)
         return found.error.text;
-    auto out = found.value->format;
+    std::string out(base::name_of(found.value->format));
     for (const auto& d : found.value->drafts)
         out += " | " + format_draft_summary(d);
     return out;

@@ -90,18 +90,18 @@ TEST_CASE(
     request.media = "VIDEOAAA";
     request.email = "a@example.org";
     request.hash = "222222222";
-    const auto add = [&](project::same_email rule) {
+    const auto add = [&](same_email_handling rule) {
         return fixture.project.add_buyer(request, fixture.now, fixture.random, false, rule);
     };
     const auto tried = [&](const char* hash) {
         return fixture.project.check_playback("VIDEOAAA", hash, "", fixture.now, false);
     };
-    CHECK(add(project::same_email::kept)->buyer->hash == "111111111");
+    CHECK(add(same_email_handling::kept)->buyer->hash == "111111111");
     CHECK(tried("222222222") == playback_result::wrong_code);
-    CHECK(add(project::same_email::replaced)->buyer->hash == "222222222");
+    CHECK(add(same_email_handling::replaced)->buyer->hash == "222222222");
     CHECK(tried("111111111") == playback_result::wrong_code);
     request.hash = "333333333";
-    CHECK(add(project::same_email::second)->is_new);
+    CHECK(add(same_email_handling::second)->is_new);
     CHECK(tried("222222222") == playback_result::plays);
     CHECK(tried("333333333") == playback_result::plays);
 }

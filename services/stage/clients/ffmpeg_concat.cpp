@@ -207,7 +207,7 @@ bool ran_out_of_resources(const process_result& run)
 
 concat_result concat_failure(const process_result& run)
 {
-    return {ran_out_of_disk(run) ? "storage_full" : "broken",
+    return {ran_out_of_disk(run) ? recording_problem::storage_full : recording_problem::broken,
         fmt::format("exit code {}: {}", run.status, run.errors)};
 }
 
@@ -250,7 +250,7 @@ async::task<join_attempt> check_recording(
         result.detail = "the recording does not decode in one format: " + run.errors;
     else
         co_return join_attempt{result};
-    result.problem = "broken";
+    result.problem = recording_problem::broken;
     co_return join_attempt{result, true};
 }
 
@@ -280,7 +280,7 @@ async::task<join_attempt> join_and_check(
     }
     const auto list = stem.parent_path() / "list.txt";
     if (listed.empty() || !(std::ofstream(list) << listed << std::flush)) {
-        out.problem = listed.empty() ? "nothing" : "storage_full";
+        out.problem = listed.empty() ? recording_problem::nothing : recording_problem::storage_full;
         co_return join_attempt{out};
     }
     const auto run = co_await run_ffmpeg_command(concat_command(list, stem.string()), bytes);
@@ -308,7 +308,7 @@ async::task<concat_result> concat_segments(
             ++unreadable;
     }
     if (readable.empty())
-        co_return concat_result{"nothing", "", 0, unreadable};
+        co_return concat_result{recording_problem::nothing, "", 0, unreadable};
     auto attempt = co_await join_and_check(readable, stem, skips_failures);
     if (attempt.has_failed_check &&
         attempt.result.reencoded_segment_count + attempt.result.skipped_segment_count < std::ssize(readable))

@@ -6,10 +6,12 @@
 #pragma once
 
 #include "domain/recording/flv_summary.hpp"
+#include "domain/recording/recording_problem.hpp"
 
 #include "coursegate/async/task.hpp"
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,8 +27,8 @@ struct concat_input
 
 struct concat_result
 {
-    std::string problem; // empty, "nothing" (no input has video), "storage_full" or "broken"
-    std::string detail;  // ffmpeg's error output, for the log
+    std::optional<recording_problem> problem;
+    std::string detail; // ffmpeg's error output, for the log
     int seconds = 0;
     int skipped_segment_count = 0;
     int reencoded_segment_count = 0;

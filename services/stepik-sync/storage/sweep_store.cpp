@@ -644,7 +644,7 @@ struct schedule_run
             completed.course_id = course_id;
             completed.stepik_user_id = db::get<std::int64_t>(request, "stepik_user_id");
             request_reads(tx, course_id, {completed.stepik_user_id});
-            completed.outcome = base::name_of(sync_outcome::failed);
+            completed.outcome = events::sync_outcome::failed;
             completed.detail = detail;
             completed.checked_at = db::get<base::time_point>(request, "finished_at");
             envelopes.push_back(events::wrap(service, completed));

@@ -12,6 +12,8 @@ namespace coursegate::stepik_sync {
 
 namespace {
 
+using events::sync_outcome;
+
 constexpr db::statement open_request{"learning.open_request", R"(
     with inserted as (
       insert into sync_requests (request_id, course_id, stepik_user_id, requested_by)
@@ -76,7 +78,7 @@ void finish_and_publish_response(db::transaction& tx, const events::sync_request
     completed.request_id = request.request_id;
     completed.course_id = request.course_id;
     completed.stepik_user_id = request.stepik_user_id;
-    completed.outcome = base::name_of(response.outcome);
+    completed.outcome = response.outcome;
     completed.newly_passed_lesson_ids = std::move(response.newly_passed_lesson_ids);
     completed.detail = response.detail;
     completed.checked_at = db::get<base::time_point>(rows[0], "finished_at");

@@ -4,7 +4,6 @@
 // ends in one response: the response's event commits with the row that marks the request as answered.
 #pragma once
 
-#include "coursegate/base/enums.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/envelope.hpp"
 #include "coursegate/events/sync_requested.hpp"
@@ -16,10 +15,6 @@
 #include <string>
 
 namespace coursegate::stepik_sync {
-
-// The same words are in sync_completed.
-// Column: learning.sync_requests.outcome.
-BOOST_DEFINE_ENUM_CLASS(sync_outcome, checked, cooldown, not_enrolled, failed)
 
 struct request_claim
 {

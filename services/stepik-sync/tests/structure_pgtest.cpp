@@ -84,7 +84,7 @@ TEST_CASE_METHOD(
     take_events();
     events::course_connected event;
     event.course_id = stub_stepik::course_id;
-    event.source = "admin";
+    event.source = events::course_source::admin;
     const auto envelope = events::wrap("web-gateway", event);
     run_on_loop([&]() { return first_instance->deliver(envelope); });
     deliver_work();

@@ -149,7 +149,7 @@ lesson_trail parse_access_trail(const nlohmann::json& object)
 staff_request parse_staff_request(const nlohmann::json& object)
 {
     staff_request out;
-    out.kind = string_field(object, "kind");
+    out.kind = base::find_enum<events::manual_request_kind>(string_field(object, "kind"));
     out.state = state_field<courses::request_state>(object);
     out.detail = string_field(object, "detail");
     out.course_id = integer_field(object, "course_id");

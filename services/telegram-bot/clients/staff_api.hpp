@@ -7,6 +7,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/states.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -125,7 +126,7 @@ struct lesson_trail
 
 struct staff_request
 {
-    std::string kind; // grant, revoke, …
+    std::optional<events::manual_request_kind> kind{}; // nullopt: it is not about one lesson
     courses::request_state state = courses::request_state::pending;
     std::string detail;
     std::int64_t course_id = 0;

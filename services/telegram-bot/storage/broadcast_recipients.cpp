@@ -46,7 +46,7 @@ constexpr db::statement select_count_without_account{
 constexpr db::statement select_recipient{"telegram.select_recipient", R"(
     select c.course_id, coalesce(nullif(
         accounts.visible_name($1::uuid, case when not $4::boolean then $2::bigint[] end, 'user/' || $3::uuid), ''), n.email) as name,
-      coalesce(p.risk_type, '') as need
+      p.risk_type as need
     from accounts.v_readers r join accounts.v_notification_settings n using (user_id)
     cross join unnest($2::bigint[]) as c (course_id)
     left join accounts.v_user_enrollments e on e.user_id = $1 and e.course_id = c.course_id
@@ -279,14 +279,14 @@ void snapshot_recipients(db::transaction& tx, const broadcast& broadcast, const 
             column_slice<std::int64_t>(rows, "chat_id", first, end),
             column_slice<bool>(rows, "is_stranger", first, end), outcomes,
             column_slice<std::string>(rows, "occasion", first, end));
-        declined += static_cast<int>(std::ranges::count(outcomes, "declined"));
-        limited += static_cast<int>(std::ranges::count(outcomes, "limited"));
+        declined += static_cast<int>(std::ranges::count(outcomes, base::name_of(settled_as::declined)));
+        limited += static_cast<int>(std::ranges::count(outcomes, base::name_of(settled_as::limited)));
     }
     tx.exec(begin_sending, broadcast.id, recipients, declined, limited);
 }
 
 std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& broadcast,
-    const std::vector<std::int64_t>& positions, const transports& by, std::string_view outcome)
+    const std::vector<std::int64_t>& positions, const transports& by, settled_as outcome)
 {
     std::vector<recipient> out;
     if (positions.empty())
@@ -297,7 +297,7 @@ std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcas
         if (db::get_optional<std::string>(row, "bot"))
             out.push_back(db::read<recipient>(row));
         else
-            ++(outcome == "gone" ? broadcast.bot_blocked_count : broadcast.opted_out_count);
+            ++(outcome == settled_as::gone ? broadcast.bot_blocked_count : broadcast.opted_out_count);
     return out;
 }
 

@@ -75,7 +75,7 @@ struct recipient_profile
 {
     std::int64_t course_id = 0;
     std::string name;
-    std::string need; // "stuck", "away", or empty
+    std::optional<audience::kind> need{}; // set if the student is stuck or away
 };
 // The course, of `courses`, about which `writer` may write to this person: the person is a contact or has a
 // video there, or has not yet claimed an account that `writer` made. `can_see_all_accounts`: any account will do. nullopt for all
@@ -89,10 +89,10 @@ std::optional<recipient_profile> find_recipient_profile(db::transaction& tx, con
 void snapshot_recipients(db::transaction& tx, const broadcast& broadcast, const transports& by);
 
 // Chooses the transport for the recipients at `positions`, and returns those that have one. The others are settled as
-// `outcome` ("declined" or "gone"), and counted in `broadcast`. The caller must queue the messages in the same transaction:
+// `outcome`, and counted in `broadcast`. The caller must queue the messages in the same transaction:
 // Telegram messages under broadcast_message_key, emails under `email_id`.
 std::vector<recipient> assign_recipient_transports(db::transaction& tx, broadcast& broadcast,
-    const std::vector<std::int64_t>& positions, const transports& by, std::string_view outcome);
+    const std::vector<std::int64_t>& positions, const transports& by, settled_as outcome);
 
 // Takes back the Telegram messages that wait for quiet hours to end, if their recipients have unsubscribed meanwhile, and
 // counts them in `broadcast`. An email is checked when it goes out.

@@ -152,7 +152,8 @@ std::vector<std::string> rights_required_by(const broadcast& broadcast)
     if (!broadcast.filter)
         return {std::to_string(broadcast.courses.front()) + ":students"};
     auto out = broadcast.filter->required;
-    if (broadcast.filter->is_whole_school && broadcast.filter->parts.front().term.kind == "contacts")
+    if (broadcast.filter->is_whole_school &&
+        broadcast.filter->parts.front().term.kind == "contacts") // open set
         out.emplace_back("school:owner"); // no course has this name, so only admins have it
     return out;
 }
@@ -276,9 +277,9 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcas
     queue_status out;
     std::vector<std::int64_t> positions;
     std::vector<std::string> outcomes;
-    const auto settled = [&](const pqxx::row& row, const char* outcome, int& counter) {
+    const auto settled = [&](const pqxx::row& row, settled_as outcome, int& counter) {
         positions.push_back(db::get<int>(row, "ordinal"));
-        outcomes.emplace_back(outcome);
+        outcomes.emplace_back(base::name_of(outcome));
         ++counter;
     };
     int first_open = broadcast.queued_count + 1;
@@ -294,7 +295,7 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcas
             out.ready += db::get<bool>(row, "ready") ? 1 : 0;
             break;
         case message_state::sent:
-            settled(row, "sent", broadcast.sent_count);
+            settled(row, settled_as::sent, broadcast.sent_count);
             broadcast.sent_by_email_count += db::get<bool>(row, "by_mail") ? 1 : 0;
             break;
         case message_state::refused:
@@ -305,11 +306,11 @@ queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcas
                 first_open = std::min(first_open, db::get<int>(row, "ordinal"));
             }
             else if (db::get<bool>(row, "gone"))
-                settled(row, "gone", broadcast.bot_blocked_count);
+                settled(row, settled_as::gone, broadcast.bot_blocked_count);
             else if (state == message_state::dropped && broadcast.state == broadcast_state::stopping)
-                settled(row, "withdrawn", broadcast.withdrawn_count);
+                settled(row, settled_as::withdrawn, broadcast.withdrawn_count);
             else
-                settled(row, "failed", broadcast.failed_count);
+                settled(row, settled_as::failed, broadcast.failed_count);
             break;
         }
     }

@@ -31,6 +31,18 @@ enum class broadcast_state
 };
 BOOST_DESCRIBE_ENUM(broadcast_state, draft, scheduled, accepted, sending, stopping, done, stopped)
 
+// How the message to one recipient has ended, as broadcast_recipients.outcome stores it.
+enum class settled_as
+{
+    sent,
+    gone,     // the recipient has blocked the bot
+    declined, // the recipient has no address, or does not want it
+    limited,  // over the sender's daily limit
+    failed,
+    withdrawn,
+};
+BOOST_DESCRIBE_ENUM(settled_as, sent, gone, declined, limited, failed, withdrawn)
+
 struct broadcast
 {
     base::uuid id{};

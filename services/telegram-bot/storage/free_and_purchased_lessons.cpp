@@ -25,9 +25,10 @@ std::vector<free_lesson> read_free_lessons(db::transaction& tx)
 
 bool is_unlocked_by_purchase(db::transaction& tx, const events::grant_issued& event)
 {
-    return event.cause != "manual" && !tx.exec(select_with_purchase, event.user_id, event.course_id,
-                                             event.lesson_id, event.queued_at, event.seen_at)
-                                           .empty();
+    return event.cause != events::grant_cause::manual &&
+           !tx.exec(select_with_purchase, event.user_id, event.course_id, event.lesson_id, event.queued_at,
+                  event.seen_at)
+                .empty();
 }
 
 } // namespace coursegate::telegram_bot

@@ -71,7 +71,7 @@ constexpr db::statement upsert_member_pause{"telegram.upsert_member_pause", R"(
     on conflict (bot) do update set until = greatest(p.until, excluded.until))"};
 
 constexpr db::statement select_member_details{"telegram.select_member_details", R"(
-    select c.title, coalesce(c.course_id, 0) as course_id, coalesce(m.access_loss_cause, '') as access_loss_cause,
+    select c.title, coalesce(c.course_id, 0) as course_id, m.access_loss_cause,
       telegram.product_of_channel(c.channel_id) as product_id,
       m.language_code, case when m.access_loss_cause = 'ticket_gone' then
         (select path from telegram.v_shows where show_id = m.source::uuid) end as show_path

@@ -4,6 +4,7 @@
 
 #include "domain/update.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -28,9 +29,32 @@ bool reconcile_channel_members(db::transaction& tx);
 // Applies account deletions and merges, and deletes old rows of people who are outside.
 void purge_members(db::transaction& tx);
 
+// A call is spelled as its method at Telegram.
+BOOST_DEFINE_ENUM_CLASS(member_step_kind, getChatMember, approveChatJoinRequest, banChatMember,
+    unbanChatMember, getChatMemberCount, createChatInviteLink, editChatInviteLink, notify_waiting,
+    notify_removed)
+
+constexpr bool is_notification_step(member_step_kind kind)
+{
+    switch (kind) {
+    case member_step_kind::notify_waiting:
+    case member_step_kind::notify_removed:
+        return true;
+    case member_step_kind::getChatMember:
+    case member_step_kind::approveChatJoinRequest:
+    case member_step_kind::banChatMember:
+    case member_step_kind::unbanChatMember:
+    case member_step_kind::getChatMemberCount:
+    case member_step_kind::createChatInviteLink:
+    case member_step_kind::editChatInviteLink:
+        break;
+    }
+    return false;
+}
+
 struct member_step
 {
-    std::string step; // a method of Telegram's, "notify_waiting" or "notify_removed"
+    member_step_kind step{};
     base::uuid channel_id{};
     std::string bot;
     std::int64_t chat_id = 0;
@@ -54,14 +78,22 @@ struct member_call_result
 void record_member_step_result(
     db::transaction& tx, const member_step& step, const member_call_result& call_result);
 
+// Why a member has lost the channel. The SQL function access_loss_reason() decides.
+BOOST_DEFINE_ENUM_CLASS(access_loss, never_had, erased, unlinked, ended, revoked, refunded, course_closed,
+    show_over, show_cancelled, ticket_gone)
+
+constexpr access_loss fallback_of(access_loss)
+{
+    return access_loss::revoked;
+}
+
 // What a message to the step's person needs.
 struct member_details
 {
     std::string title; // of the channel
     std::int64_t course_id = 0;
-    std::string
-        access_loss_cause; // as access_loss_reason() in SQL names it; empty: the person has the channel, or never had it
-    std::optional<base::uuid> product_id{}; // sells the channel
+    std::optional<access_loss> access_loss_cause{}; // nullopt: the person has the channel, or never had it
+    std::optional<base::uuid> product_id{};         // sells the channel
     std::optional<std::string> show_path{}; // of the event that gave the channel with a ticket that is gone
     std::string language_code;              // Telegram's
 };

@@ -136,7 +136,7 @@ std::vector<notification_delays> publish_sent_events(
         events::notification_sent event;
         event.notification_id = get<base::uuid>(row, "notification_id");
         event.user_id = get<base::uuid>(row, "user_id");
-        event.channel = get<std::string>(row, "channel");
+        event.channel = get<events::notification_channel>(row, "channel");
         event.course_id = get<std::int64_t>(row, "course_id");
         event.lesson_ids = get<std::vector<std::int64_t>>(row, "lesson_ids");
         event.notified_at = get<base::time_point>(row, "notified_at");

@@ -8,6 +8,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/events/enums.hpp"
 #include "coursegate/mail/queue.hpp"
 #include "coursegate/texts/localizer.hpp"
 
@@ -101,7 +102,7 @@ bool save_notification(db::transaction& tx, const new_notification& notification
 // The delays from a lesson's unlock to its notification, without backfill.
 struct notification_delays
 {
-    std::string channel;
+    events::notification_channel channel{};
     std::vector<base::duration> delays;
 };
 

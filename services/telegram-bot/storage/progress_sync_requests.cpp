@@ -56,7 +56,7 @@ constexpr db::statement select_navigated_away{"checks.select_navigated_away", R"
 
 void read_sync_result(const pqxx::row& row, sync_request& out)
 {
-    out.outcome = db::get_optional<std::string>(row, "outcome").value_or("");
+    out.outcome = db::get_optional<events::sync_outcome>(row, "outcome");
     out.newly_passed_lesson_ids = db::get<std::vector<std::int64_t>>(row, "newly_passed_lesson_ids");
 }
 

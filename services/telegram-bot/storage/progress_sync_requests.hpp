@@ -4,8 +4,10 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -15,7 +17,7 @@ struct sync_request
 {
     base::uuid request_id{};
     std::int64_t course_id = 0;
-    std::string outcome{}; // as events::sync_completed has it; empty: no response yet
+    std::optional<events::sync_outcome> outcome{}; // empty: no response yet
     std::vector<std::int64_t> newly_passed_lesson_ids{};
 };
 

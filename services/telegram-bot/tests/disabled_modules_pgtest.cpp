@@ -71,7 +71,7 @@ TEST_CASE("without modules a channel admits students, and offers help to unlinke
     CHECK(entitled_members(fixture) == "700");
     db::session(fixture.settings_as("telegram-bot")).transact([&](db::transaction& tx) {
         for (const auto& step : claim_member_steps(tx, {"main"}, 10))
-            if (step.step == "notify_waiting")
+            if (step.step == member_step_kind::notify_waiting)
                 notify_member(tx, *fixture.ctx, step);
     });
     CHECK_THAT(fixture.query_value("select body from telegram.messages where chat_id = 701"),

@@ -36,7 +36,7 @@ TEST_CASE(
         api_result.description = text;
         CAPTURE(status, text);
         CHECK(parse_gift_outcome(api_result).status == is);
-        CHECK(parse_gift_outcome(api_result).reason == reason);
+        CHECK(parse_gift_outcome(api_result).reason_name() == reason);
     }
     CHECK(parse_gift_outcome(base::fail(http::errc::not_sent, "")).status == kind::later);
     for (const auto error : {http::errc::unknown_outcome, http::errc::bad_response, http::errc::too_large})

@@ -9,6 +9,7 @@
 
 #include "clients/gateway_client.hpp"
 #include "coursegate/db/transaction.hpp"
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/grant_issued.hpp"
 #include "coursegate/testkit/database.hpp"
 #include "coursegate/testkit/mail_server.hpp"
@@ -23,6 +24,7 @@
 namespace coursegate::telegram_bot::tests {
 
 using namespace std::chrono_literals;
+using events::call_priority;
 using testkit::mail_server;
 
 // Course 5 with lessons 501 to 509, and Anna, who talks to the bot.
@@ -63,31 +65,31 @@ public:
     std::int64_t count_rows(const std::string& from) { return query_number("select count(*) from " + from); }
 
     // As boomstream-grant does it: the grant's row, and its event.
-    void unlock_lesson(
-        std::int64_t lesson, const std::string& priority = "fresh", const std::string& subscription = "GROUP")
+    void unlock_lesson(std::int64_t lesson, call_priority priority = call_priority::fresh,
+        const std::string& subscription = "GROUP")
     {
         unlock_lesson_for(anna, lesson, priority, subscription);
     }
     void unlock_lesson_for(const base::uuid& user_id, std::int64_t lesson,
-        const std::string& priority = "fresh", const std::string& subscription = "GROUP")
+        call_priority priority = call_priority::fresh, const std::string& subscription = "GROUP")
     {
         add_grant(user_id, lesson, priority, subscription);
         deliver_grant_event(user_id, lesson, priority);
     }
-    void add_grant(const base::uuid& user_id, std::int64_t lesson, const std::string& priority = "fresh",
-        const std::string& subscription = "GROUP")
+    void add_grant(const base::uuid& user_id, std::int64_t lesson,
+        call_priority priority = call_priority::fresh, const std::string& subscription = "GROUP")
     {
         sql(R"(
     insert into access.grants (grant_id, user_id, course_id, lesson_id, subscription_code, boom_media,
         state, cause, priority, confirmed_at) values (gen_random_uuid(), ')" +
             base::to_string(user_id) + "', 5, " + std::to_string(lesson) + ", '" + subscription +
-            "', 'x', 'confirmed', 'on_pass', '" + priority + "', now())");
+            "', 'x', 'confirmed', 'on_pass', '" + std::string(base::name_of(priority)) + "', now())");
         sql("insert into access.unlocks (user_id, course_id, lesson_id, basis, unlocked_at, is_sent) values ('" +
             base::to_string(user_id) + "', 5, " + std::to_string(lesson) + ", 'passed', now(), true)");
     }
 
     void deliver_grant_event(
-        const base::uuid& user_id, std::int64_t lesson, const std::string& priority = "fresh")
+        const base::uuid& user_id, std::int64_t lesson, call_priority priority = call_priority::fresh)
     {
         events::grant_issued event;
         event.grant_id = base::new_uuid();
@@ -95,7 +97,7 @@ public:
         event.course_id = 5;
         event.lesson_id = lesson;
         event.subscription_code = "GROUP";
-        event.cause = "on_pass";
+        event.cause = events::grant_cause::on_pass;
         event.priority = priority;
         event.queued_at = event.confirmed_at = base::now();
         events::subscriptions subs;

@@ -41,8 +41,8 @@ TEST_CASE("duplicate events produce one notification, which is reported to other
         event.course_id = 5;
         event.lesson_id = 501;
         event.subscription_code = "GROUP";
-        event.cause = "on_pass";
-        event.priority = "fresh";
+        event.cause = events::grant_cause::on_pass;
+        event.priority = events::call_priority::fresh;
         event.queued_at = event.confirmed_at = base::now();
         fixture.add_grant(event.user_id, event.lesson_id);
         messages.insert(messages.end(), 2, to_outgoing_event(events::wrap("boomstream-grant", event)));

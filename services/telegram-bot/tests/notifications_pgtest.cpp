@@ -155,7 +155,7 @@ TEST_CASE("a lesson is announced when all its parts are unlocked, but not if it 
     CHECK(fixture.count_rows("telegram.messages") == 0);
     CHECK(fixture.query_value("select skip_reason from telegram.unlocked_lessons where lesson_id = 502") ==
           "locked before notification");
-    fixture.unlock_lesson(501, "fresh", "SECOND");
+    fixture.unlock_lesson(501, events::call_priority::fresh, "SECOND");
     fixture.advance_time(3s);
     fixture.notify_due_students();
     CHECK(fixture.last_message().find("Lesson &lt;501&gt;") != std::string::npos);
@@ -231,7 +231,7 @@ TEST_CASE("a student who passed many lessons before they had videos gets only on
 {
     notification_fixture fixture;
     for (int lesson = 501; lesson <= 507; ++lesson)
-        fixture.unlock_lesson(lesson, "backfill");
+        fixture.unlock_lesson(lesson, events::call_priority::backfill);
     fixture.advance_time(60s);
     fixture.notify_due_students();
     CHECK(fixture.count_rows("telegram.messages") == 0);
@@ -240,7 +240,7 @@ TEST_CASE("a student who passed many lessons before they had videos gets only on
     REQUIRE(fixture.count_rows("telegram.messages") == 1);
     CHECK(fixture.last_message() == "🎬 <b>7 videos in “C++ &amp; more” are unlocked for you</b>");
     fixture.simulate_send_outcome("sent");
-    fixture.unlock_lesson(508, "backfill");
+    fixture.unlock_lesson(508, events::call_priority::backfill);
     fixture.advance_time(1h);
     fixture.notify_due_students();
     CHECK(fixture.count_rows("telegram.messages") == 1);

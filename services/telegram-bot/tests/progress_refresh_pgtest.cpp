@@ -20,7 +20,7 @@ events::sync_completed sync_completed_event(
     event.request_id = id;
     event.course_id = 5;
     event.stepik_user_id = 900;
-    event.outcome = "checked";
+    event.outcome = events::sync_outcome::checked;
     event.newly_passed_lesson_ids = std::move(newly_passed_lesson_ids);
     event.checked_at = base::now();
     return event;

@@ -101,7 +101,7 @@ async::task<subscription_view> boomstream_project::describe_subscription(
         const auto all = co_await list_subscriptions(std::move(api_key));
         for (const auto& listed : all.subscriptions)
             if (listed.code == subscription)
-                out.kind = listed.type;
+                out.kind = base::find_enum<subscription_type>(listed.type);
     }
     co_return out;
 }

@@ -2,6 +2,8 @@
 // boomstream-grant unlocks and locks videos.
 #pragma once
 
+#include "domain/catalog/subscription_type.hpp"
+
 #include "coursegate/probe/key_check.hpp"
 
 #include <chrono>
@@ -25,7 +27,7 @@ struct subscription_view
 {
     std::optional<credential_problem> error{};
     std::optional<std::vector<boomstream_video>> videos{}; // unless there is an error
-    std::string kind{}; // "group", "single"; empty: Boomstream does not say
+    std::optional<subscription_type> kind{};               // nothing: Boomstream does not say
 };
 
 struct subscription_list

@@ -6,6 +6,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/secret.hpp"
 #include "coursegate/courses/course.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <array>
 #include <cstdint>
@@ -16,10 +17,11 @@
 namespace coursegate::web_gateway {
 
 using namespace courses; // lessons, their videos and rules, and how far a student is in them
+using events::course_source;
 
 struct course : courses::course
 {
-    std::string source; // environment, admin
+    course_source source = course_source::admin;
     std::string stepik_client_id;
     bool has_boomstream_key = false;
     std::optional<int> sweep_interval_seconds{}; // empty: stepik-sync's configured interval

@@ -77,8 +77,8 @@ trail_grant read_grant(const pqxx::row& row)
     out.id = db::get<base::uuid>(row, "grant_id");
     out.subscription_code = db::get<std::string>(row, "subscription_code");
     out.state = db::get<grant_state>(row, "state");
-    out.cause = db::get_optional<std::string>(row, "cause").value_or("");
-    out.priority = db::get_optional<std::string>(row, "priority").value_or("");
+    out.cause = db::get_optional<events::grant_cause>(row, "cause").value_or(out.cause);
+    out.priority = db::get_optional<events::call_priority>(row, "priority").value_or(out.priority);
     out.attempts = db::get_optional<int>(row, "attempts").value_or(0);
     out.provider_reason = db::get_optional<std::string>(row, "provider_reason");
     out.next_attempt_at = db::get_optional<base::time_point>(row, "next_attempt_at");
@@ -92,7 +92,8 @@ trail_grant read_grant(const pqxx::row& row)
     out.videos = db::get<std::vector<std::string>>(row, "videos");
     out.has_group_code = db::get<bool>(row, "has_group_code");
     out.is_revoked = out.revoked_by.has_value();
-    out.has_entitlement_ended = db::get_optional<std::string>(row, "revocation_kind") == "entitlement_ended";
+    out.has_entitlement_ended =
+        db::get_optional<revocation_kind>(row, "revocation_kind") == revocation_kind::entitlement_ended;
     out.entitled_by = db::get_optional<std::string>(row, "entitled_by").value_or("");
     return out;
 }
@@ -103,7 +104,7 @@ provider_health read_provider_health(const pqxx::row& row)
     out.ok = db::get<bool>(row, "ok");
     out.problems = texts::phrases_from_json(db::get<std::string>(row, "problems"));
     out.last_ok_at = db::get_optional<base::time_point>(row, "last_ok_at");
-    out.circuit = db::get_optional<std::string>(row, "circuit").value_or("");
+    out.circuit = db::get<base::circuit_state>(row, "circuit");
     out.rate_per_second = db::get_optional<double>(row, "rate_per_second").value_or(0);
     out.pending_new_grants = db::get_optional<int>(row, "pending_new_grants").value_or(0);
     out.pending_backfill_grants = db::get_optional<int>(row, "pending_backfill_grants").value_or(0);

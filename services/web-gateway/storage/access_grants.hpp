@@ -3,6 +3,7 @@
 
 #include "domain/course.hpp"
 
+#include "coursegate/base/circuit_state.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/access_trail.hpp"
 #include "coursegate/db/pool.hpp"
@@ -43,7 +44,7 @@ struct grant_filter
     std::optional<base::uuid> user_id{};
     std::optional<std::int64_t> lesson_id{};
     std::optional<grant_state> state{};
-    std::optional<std::string> cause{};
+    std::optional<events::grant_cause> cause{};
     std::optional<std::string> provider_reason{}; // Boomstream's last response, verbatim
     std::optional<base::time_point> from{};       // confirmed at or after this
     std::optional<base::time_point> to{};         // confirmed before this
@@ -74,7 +75,7 @@ struct provider_health
     bool ok = true;
     std::vector<texts::phrase> problems{}; // one, or none
     std::optional<base::time_point> last_ok_at{};
-    std::string circuit;
+    base::circuit_state circuit{};
     double rate_per_second = 0;
     int pending_new_grants = 0;
     int pending_backfill_grants = 0;
@@ -121,7 +122,7 @@ std::optional<boomstream_audit> find_audit_request(db::transaction& tx, const ba
 // findings.
 std::vector<boomstream_audit> list_boomstream_audits(
     db::transaction& tx, std::int64_t course_id, int skip, int limit);
-// The last three audits of each course. No `courses`: all courses.
+// The last three audits of each course, with only the findings about unreadable subscriptions. No `courses`: all courses.
 std::map<std::int64_t, std::vector<boomstream_audit>> recent_boomstream_audits(
     db::transaction& tx, const std::optional<std::vector<std::int64_t>>& courses);
 

@@ -93,7 +93,7 @@ created_batch create_access_batch(db::transaction& tx, const actor& by, bool ope
             opens ? make_request_event<events::grant_requested>(by, id, course_id, target)
                   : make_request_event<events::grant_revoke_requested>(by, id, course_id, target));
     }
-    const std::string kind = opens ? "grant" : "revoke";
+    const auto kind = opens ? events::manual_request_kind::grant : events::manual_request_kind::revoke;
     tx.exec(insert_batch, kind, course_id, by.name(), out.batch_id, out.requests, people, lessons,
         by.reason.value_or(""), by.message_to_student);
     write_audit_rows(tx, by, opens ? "grant.grant" : "grant.revoke", out.batch_id, course_id, targets);
@@ -115,7 +115,7 @@ int undo_access_batch(
     event.actor = by.name();
     for (const auto& row : tx.exec(undo_requests, batch_id)) {
         event.request_id = db::get<base::uuid>(row, "request_id");
-        event.kind = db::get<std::string>(row, "kind");
+        event.kind = db::get<events::manual_request_kind>(row, "kind");
         event.user_id = db::get<base::uuid>(row, "user_id");
         event.course_id = db::get<std::int64_t>(row, "course_id");
         event.lesson_id = db::get<std::int64_t>(row, "lesson_id");
@@ -138,7 +138,7 @@ void reset_to_rules(
     std::vector<std::int64_t> lessons;
     std::vector<events::envelope> envelopes;
     events::undo_requested event;
-    event.kind = "reset";
+    event.kind = events::manual_request_kind::reset;
     event.course_id = course_id;
     event.actor = by.name();
     for (const auto& target : targets) {

@@ -42,7 +42,7 @@ constexpr db::statement select_last_lesson_request{"accounts.select_last_lesson_
     select 1 from accounts.requests where kind = 'devices' and user_id = $1 and course_id = $2 and lesson_id = $3
       and requested_at > now() - interval '5 seconds')"};
 
-work_request new_request(const actor& by, const char* kind, std::int64_t course_id)
+work_request new_request(const actor& by, work_request_kind kind, std::int64_t course_id)
 {
     work_request out;
     out.request_id = base::new_uuid();
@@ -74,7 +74,7 @@ std::string lesson_audit_target(const base::uuid& user_id, std::int64_t course_i
 base::uuid create_device_request(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::optional<std::int64_t> lesson_id, const std::string& reason)
 {
-    auto request = new_request(by, "devices", course_id);
+    auto request = new_request(by, work_request_kind::devices, course_id);
     request.user_id = user_id;
     request.lesson_id = lesson_id;
     write_request(tx, request, reason);
@@ -90,7 +90,7 @@ base::uuid create_device_request(db::transaction& tx, const actor& by, const bas
 
 // grant_requested and grant_revoke_requested have the same fields.
 template <class Event>
-base::uuid create_lesson_request(db::transaction& tx, const actor& by, const char* kind,
+base::uuid create_lesson_request(db::transaction& tx, const actor& by, work_request_kind kind,
     const base::uuid& user_id, std::int64_t course_id, std::int64_t lesson_id)
 {
     auto request = new_request(by, kind, course_id);
@@ -101,7 +101,7 @@ base::uuid create_lesson_request(db::transaction& tx, const actor& by, const cha
     after["request_id"] = base::to_string(request.request_id);
     if (by.message_to_student)
         after["message_to_student"] = *by.message_to_student;
-    write_audit(tx, by, std::string_view(kind) == "grant" ? "grant.grant" : "grant.revoke",
+    write_audit(tx, by, kind == work_request_kind::grant ? "grant.grant" : "grant.revoke",
         lesson_audit_target(user_id, course_id, lesson_id), nullptr, after);
     Event event;
     event.request_id = request.request_id;
@@ -120,20 +120,21 @@ base::uuid create_lesson_request(db::transaction& tx, const actor& by, const cha
 base::uuid request_grant(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id)
 {
-    return create_lesson_request<events::grant_requested>(tx, by, "grant", user_id, course_id, lesson_id);
+    return create_lesson_request<events::grant_requested>(
+        tx, by, work_request_kind::grant, user_id, course_id, lesson_id);
 }
 
 base::uuid request_revoke(db::transaction& tx, const actor& by, const base::uuid& user_id,
     std::int64_t course_id, std::int64_t lesson_id)
 {
     return create_lesson_request<events::grant_revoke_requested>(
-        tx, by, "revoke", user_id, course_id, lesson_id);
+        tx, by, work_request_kind::revoke, user_id, course_id, lesson_id);
 }
 
 base::uuid request_student_sync(db::transaction& tx, const actor& by, std::int64_t course_id,
     std::int64_t stepik_user_id, const std::optional<base::uuid>& user_id)
 {
-    auto request = new_request(by, "sync", course_id);
+    auto request = new_request(by, work_request_kind::sync, course_id);
     request.user_id = user_id;
     request.stepik_user_id = stepik_user_id;
     write_request(tx, request);
@@ -152,7 +153,7 @@ base::uuid request_student_sync(db::transaction& tx, const actor& by, std::int64
 base::uuid request_boomstream_audit(
     db::transaction& tx, const actor& by, std::int64_t course_id, bool dry_run, int max_repairs)
 {
-    const auto request = new_request(by, "audit", course_id);
+    const auto request = new_request(by, work_request_kind::audit, course_id);
     write_request(tx, request);
     write_audit(tx, by, "audit.request", course_audit_target(course_id), nullptr,
         nlohmann::json{{"request_id", base::to_string(request.request_id)}, {"dry_run", dry_run},
@@ -196,35 +197,35 @@ void prioritize_lesson(db::transaction& tx, const actor& by, const base::uuid& u
 base::uuid request_buyer_import(db::transaction& tx, const actor& by, std::int64_t course_id,
     const base::uuid& buyer_id, const base::uuid& user_id, bool keeps_what_is_open)
 {
-    auto request = new_request(by, "takeover", course_id);
+    auto request = new_request(by, work_request_kind::takeover, course_id);
     request.user_id = user_id;
     write_request(tx, request);
     events::buyer_import_requested event;
     event.request_id = request.request_id;
     event.course_id = course_id;
-    event.resolution = keeps_what_is_open ? "keep" : "rules";
+    event.resolution = keeps_what_is_open ? events::buyer_resolution::keep : events::buyer_resolution::rules;
     event.buyer_id = base::to_string(buyer_id);
     event.user_id = base::to_string(user_id);
     event.actor = request.actor;
     event.reason = by.reason.value_or("");
     write_audit(tx, by, "buyer.import", "user/" + *event.user_id + "/" + course_audit_target(course_id),
         nullptr,
-        nlohmann::json{
-            {"request_id", base::to_string(request.request_id)}, {"resolution", event.resolution}});
+        nlohmann::json{{"request_id", base::to_string(request.request_id)},
+            {"resolution", base::name_of(event.resolution)}});
     outbox::add(tx, service_name, event, cause_of(by));
     return request.request_id;
 }
 
 base::uuid request_ignore_buyers(db::transaction& tx, const actor& by, std::int64_t course_id)
 {
-    const auto request = new_request(by, "takeover", course_id);
+    const auto request = new_request(by, work_request_kind::takeover, course_id);
     write_request(tx, request);
     write_audit(tx, by, "buyer.ignore", course_audit_target(course_id), nullptr,
         nlohmann::json{{"request_id", base::to_string(request.request_id)}});
     events::buyer_import_requested event;
     event.request_id = request.request_id;
     event.course_id = course_id;
-    event.resolution = "leave";
+    event.resolution = events::buyer_resolution::leave;
     event.actor = request.actor;
     event.reason = by.reason.value_or("");
     outbox::add(tx, service_name, event, cause_of(by));

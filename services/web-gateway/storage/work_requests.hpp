@@ -6,8 +6,10 @@
 #include "domain/site_namespace.hpp"
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/events/enums.hpp"
 #include "coursegate/site/actor.hpp"
 
 #include <boost/describe/class.hpp>
@@ -18,10 +20,12 @@
 
 namespace coursegate::web_gateway {
 
+using events::work_request_kind;
+
 struct work_request
 {
     base::uuid request_id{};
-    std::string kind; // grant, revoke, sync, audit, devices, takeover
+    work_request_kind kind{};
     std::int64_t course_id = 0;
     std::optional<std::int64_t> lesson_id{};
     std::optional<base::uuid> user_id{};

@@ -79,8 +79,8 @@ struct admin_fixture : classroom
         issued.course_id = course;
         issued.lesson_id = 501;
         issued.subscription_code = "S";
-        issued.cause = "on_pass";
-        issued.priority = "fresh";
+        issued.cause = events::grant_cause::on_pass;
+        issued.priority = events::call_priority::fresh;
         issued.queued_at = issued.confirmed_at = at;
         issued.earliest_passed_at = issued.confirmed_at - took;
         return events::wrap("boomstream-grant", issued);
@@ -306,7 +306,7 @@ TEST_CASE("the grant stream continues from its page's cursor, respects permissio
         events::notification_sent notification;
         notification.notification_id = base::new_uuid();
         notification.user_id = base::parse_uuid(school.boris).value();
-        notification.channel = "telegram";
+        notification.channel = events::notification_channel::telegram;
         notification.course_id = 6;
         notification.lesson_ids = {501};
         notification.notified_at = base::now();

@@ -9,7 +9,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-auth_state make_auth_state(const std::string& by, std::chrono::minutes ago)
+auth_state make_auth_state(sign_in_kind by, std::chrono::minutes ago)
 {
     const auto now = base::now();
     auth_state out;
@@ -23,19 +23,22 @@ auth_state make_auth_state(const std::string& by, std::chrono::minutes ago)
 
 TEST_CASE("a sign-in method changes only after a sign-in of the last ten minutes")
 {
-    CHECK(challenge_for_security_change(make_auth_state("password", 9min), false) == auth_challenge::none);
-    CHECK(
-        challenge_for_security_change(make_auth_state("password", 10min), false) == auth_challenge::sign_in);
-    CHECK(challenge_for_security_change(make_auth_state("telegram", 9min), false) == auth_challenge::none);
-    for (const auto* method : {"telegram", "bot_link", "mini_app"})
+    CHECK(challenge_for_security_change(make_auth_state(sign_in_kind::password, 9min), false) ==
+          auth_challenge::none);
+    CHECK(challenge_for_security_change(make_auth_state(sign_in_kind::password, 10min), false) ==
+          auth_challenge::sign_in);
+    CHECK(challenge_for_security_change(make_auth_state(sign_in_kind::telegram, 9min), false) ==
+          auth_challenge::none);
+    for (const auto method : {sign_in_kind::telegram, sign_in_kind::bot_link, sign_in_kind::mini_app})
         CHECK(challenge_for_security_change(make_auth_state(method, 1min), true) ==
               auth_challenge::other_method);
-    CHECK(challenge_for_security_change(make_auth_state("google", 1min), true) == auth_challenge::none);
+    CHECK(challenge_for_security_change(make_auth_state(sign_in_kind::google, 1min), true) ==
+          auth_challenge::none);
 }
 
 TEST_CASE("a second factor is required at each sign-in, and every twelve hours in the admin area")
 {
-    auto state = make_auth_state("bot_link", 1min);
+    auto state = make_auth_state(sign_in_kind::bot_link, 1min);
     state.has_factor = true;
     CHECK(challenge_for_page(state) == auth_challenge::second_factor_code);
     CHECK(challenge_for_security_change(state, true) == auth_challenge::second_factor_code);
@@ -51,8 +54,10 @@ TEST_CASE("a second factor is required at each sign-in, and every twelve hours i
 
 TEST_CASE("admins need a second factor, and so do other staff who sign in with Telegram")
 {
-    CHECK(challenge_for_admin_area(make_auth_state("password", 1min), true) ==
+    CHECK(challenge_for_admin_area(make_auth_state(sign_in_kind::password, 1min), true) ==
           auth_challenge::second_factor_setup);
-    CHECK(challenge_for_admin_area(make_auth_state("password", 1min), false) == auth_challenge::none);
-    CHECK(challenge_for_admin_area(make_auth_state("telegram", 1min), false) == auth_challenge::other_method);
+    CHECK(challenge_for_admin_area(make_auth_state(sign_in_kind::password, 1min), false) ==
+          auth_challenge::none);
+    CHECK(challenge_for_admin_area(make_auth_state(sign_in_kind::telegram, 1min), false) ==
+          auth_challenge::other_method);
 }

@@ -146,8 +146,9 @@ TEST_CASE("a copied lesson keeps its date in another module")
     const base::time_point monday{std::chrono::days(20'000)};
     const std::vector<lesson> original{{1, "First", 1, 10, "One", 1, 1}, {2, "Moved", 1, 20, "Two", 2, 1}};
     const std::vector<lesson> copy{{11, "First", 1, 30, "One", 1, 1}, {12, "Moved", 2, 30, "One", 1, 1}};
-    CHECK(copied_dates({{"module", 20, monday, "UTC"}}, original, copy, match_copied_lessons(original, copy),
-              7) == course_calendar{{"lesson", 12, monday + std::chrono::days(7), "UTC"}});
+    CHECK(copied_dates({{rule_scope::module, 20, monday, "UTC"}}, original, copy,
+              match_copied_lessons(original, copy),
+              7) == course_calendar{{rule_scope::lesson, 12, monday + std::chrono::days(7), "UTC"}});
 }
 
 TEST_CASE("a copy keeps the dates and rules of modules whose lessons are all renamed")
@@ -156,11 +157,11 @@ TEST_CASE("a copy keeps the dates and rules of modules whose lessons are all ren
     const std::vector<lesson> original{{1, "A", 1, 10, "One", 1, 1}, {2, "B", 1, 20, "Two", 2, 1}};
     const std::vector<lesson> copy{
         {11, "C", 1, 30, "One", 1, 1}, {12, "D", 1, 40, "Renamed", 2, 1}, {13, "E", 1, 50, "New", 3, 1}};
-    const course_calendar dates{
-        {"module", 10, week(1), "UTC"}, {"module", 20, week(2), "UTC"}, {"lesson", 2, week(3), "UTC"}};
+    const course_calendar dates{{rule_scope::module, 10, week(1), "UTC"},
+        {rule_scope::module, 20, week(2), "UTC"}, {rule_scope::lesson, 2, week(3), "UTC"}};
     CHECK(copied_dates(dates, original, copy, {}, 7) ==
-          course_calendar{{"module", 30, week(2), "UTC"}, {"module", 40, week(3), "UTC"},
-              {"module", 50, week(3), "UTC"}, {"lesson", 12, week(4), "UTC"}});
-    CHECK(copied_rules({{"module", 20, rule_kind::manual}}, original, copy, {}, 7) ==
-          std::vector<access_rule>{{"module", 40, rule_kind::manual}});
+          course_calendar{{rule_scope::module, 30, week(2), "UTC"}, {rule_scope::module, 40, week(3), "UTC"},
+              {rule_scope::module, 50, week(3), "UTC"}, {rule_scope::lesson, 12, week(4), "UTC"}});
+    CHECK(copied_rules({{rule_scope::module, 20, rule_kind::manual}}, original, copy, {}, 7) ==
+          std::vector<access_rule>{{rule_scope::module, 40, rule_kind::manual}});
 }

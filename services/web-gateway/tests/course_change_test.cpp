@@ -55,7 +55,7 @@ lessons unlocked_lessons(const std::vector<access_rule>& rules, const student_st
 }
 
 access_rule make_access_rule(
-    const std::string& scope, std::int64_t id, courses::rule_kind name, std::optional<int> days = {})
+    rule_scope scope, std::int64_t id, courses::rule_kind name, std::optional<int> days = {})
 {
     access_rule out;
     out.scope = scope;
@@ -82,7 +82,7 @@ TEST_CASE("the media fingerprint changes with the map, the default subscription 
     other.default_subscription = "S";
     CHECK(media_fingerprint(other) != before);
     other = media;
-    other.kinds["S"] = "single";
+    other.kinds["S"] = subscription_type::single;
     CHECK(media_fingerprint(other) != before);
 }
 
@@ -115,55 +115,61 @@ TEST_CASE("which lessons rules unlock, and who gets access when they change")
     CHECK(unlocked_lessons({}, nobody).empty());
     CHECK(unlocked_lessons({}, student).empty());
     CHECK(unlocked_lessons({}, passed_two) == lessons{2, 3}); // 3 has no tasks: with the one before it
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, nobody) ==
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::always)}, nobody) ==
           lessons{1, 2, 3, 4});
     CHECK(
-        unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_enrollment)}, nobody).empty());
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_enrollment)}, student) ==
-          lessons{1, 2, 3, 4});
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::manual)}, passed_two).empty());
-    CHECK(unlocked_lessons({make_access_rule("module", 10, courses::rule_kind::after_days, 2)}, student) ==
-          lessons{1, 2, 3});
-    CHECK(unlocked_lessons({make_access_rule("module", 10, courses::rule_kind::after_days, 3)}, student)
+        unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::on_enrollment)}, nobody)
+            .empty());
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::on_enrollment)},
+              student) == lessons{1, 2, 3, 4});
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::manual)}, passed_two)
+            .empty());
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::module, 10, courses::rule_kind::after_days, 2)},
+              student) == lessons{1, 2, 3});
+    CHECK(unlocked_lessons(
+        {make_access_rule(rule_scope::module, 10, courses::rule_kind::after_days, 3)}, student)
             .empty());
     // A lesson beats its module, a module the course.
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always),
-                               make_access_rule("module", 10, courses::rule_kind::manual),
-                               make_access_rule("lesson", 1, courses::rule_kind::always)},
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::always),
+                               make_access_rule(rule_scope::module, 10, courses::rule_kind::manual),
+                               make_access_rule(rule_scope::lesson, 1, courses::rule_kind::always)},
               nobody) == lessons{1, 3, 4});
     // The first lesson with "with_previous" waits for nothing but enrollment.
-    CHECK(unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::with_previous)}, student) ==
-          lessons{1});
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::lesson, 1, courses::rule_kind::with_previous)},
+              student) == lessons{1});
     CHECK(
-        unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::with_previous)}, nobody).empty());
-    CHECK(unlocked_lessons({make_access_rule("lesson", 1, courses::rule_kind::always),
-                               make_access_rule("lesson", 2, courses::rule_kind::with_previous)},
+        unlocked_lessons({make_access_rule(rule_scope::lesson, 1, courses::rule_kind::with_previous)}, nobody)
+            .empty());
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::lesson, 1, courses::rule_kind::always),
+                               make_access_rule(rule_scope::lesson, 2, courses::rule_kind::with_previous)},
               nobody) == lessons{1, 2, 3});
     // on_pass said of a lesson that nobody can pass is obeyed.
-    CHECK(unlocked_lessons({make_access_rule("lesson", 3, courses::rule_kind::on_pass)}, passed_two) ==
-          lessons{2});
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::lesson, 3, courses::rule_kind::on_pass)},
+              passed_two) == lessons{2});
 
     auto held = student;
     held.lessons[1].unlocks = {{.lesson_id = 2}};
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::on_pass)}, held) ==
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::on_pass)}, held) ==
           lessons{2, 3}); // stays, and takes the next along
     auto closed = student;
     closed.lessons[1].manual = courses::manual_override::locked;
-    CHECK(unlocked_lessons({make_access_rule("course", 5, courses::rule_kind::always)}, closed) ==
+    CHECK(unlocked_lessons({make_access_rule(rule_scope::course, 5, courses::rule_kind::always)}, closed) ==
           lessons{1, 3, 4});
     CHECK(is_outside_course(nobody));
     CHECK_FALSE(is_outside_course(held));
 
     const auto gains = [](const student_status& status) {
         return newly_unlocked_lessons(sample_course(), terms_with({}),
-            terms_with({make_access_rule("course", 5, courses::rule_kind::always)}), status, base::now());
+            terms_with({make_access_rule(rule_scope::course, 5, courses::rule_kind::always)}), status,
+            base::now());
     };
     CHECK(gains(passed_two) == std::vector<std::int64_t>{1, 4});
     CHECK(gains(held) == std::vector<std::int64_t>{1, 4});
     CHECK(gains(closed) == std::vector<std::int64_t>{1, 3, 4});
 
-    const auto changed = replace_rule({make_access_rule("course", 5, courses::rule_kind::manual)}, "course",
-        5, make_access_rule("course", 5, courses::rule_kind::always));
-    CHECK(changed == std::vector<access_rule>{make_access_rule("course", 5, courses::rule_kind::always)});
-    CHECK(replace_rule(changed, "course", 5, std::nullopt).empty());
+    const auto changed = replace_rule({make_access_rule(rule_scope::course, 5, courses::rule_kind::manual)},
+        rule_scope::course, 5, make_access_rule(rule_scope::course, 5, courses::rule_kind::always));
+    CHECK(changed ==
+          std::vector<access_rule>{make_access_rule(rule_scope::course, 5, courses::rule_kind::always)});
+    CHECK(replace_rule(changed, rule_scope::course, 5, std::nullopt).empty());
 }

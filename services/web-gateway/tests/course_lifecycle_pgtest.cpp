@@ -73,8 +73,9 @@ TEST_CASE("a copied lesson keeps its rule in another module, and an ambiguous ti
     CHECK(matches.at(2).id == 12);
     CHECK(matches.at(5).id == 5);
     CHECK_FALSE(matches.contains(4));
-    CHECK(copied_rules({{"module", 20, rule_kind::manual}}, original, copy, matches, 7) ==
-          std::vector<access_rule>{{"module", 40, rule_kind::manual}, {"lesson", 13, rule_kind::manual}});
+    CHECK(copied_rules({{rule_scope::module, 20, rule_kind::manual}}, original, copy, matches, 7) ==
+          std::vector<access_rule>{
+              {rule_scope::module, 40, rule_kind::manual}, {rule_scope::lesson, 13, rule_kind::manual}});
 }
 
 TEST_CASE("a copy gets the settings of its original, whose links then lead to the student's own course")

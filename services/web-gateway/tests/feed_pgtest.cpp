@@ -79,8 +79,8 @@ TEST_CASE("an event is recorded in full, with its lookup keys")
     issued.course_id = 5;
     issued.lesson_id = 501;
     issued.subscription_code = "SBX1";
-    issued.cause = "on_pass";
-    issued.priority = "fresh";
+    issued.cause = events::grant_cause::on_pass;
+    issued.priority = events::call_priority::fresh;
     issued.queued_at = issued.confirmed_at = base::now();
     const auto envelope = events::wrap("boomstream-grant", issued);
     CHECK(fixture.deliver({envelope}) == std::vector<std::string>{"ack"});

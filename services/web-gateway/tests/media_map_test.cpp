@@ -118,7 +118,7 @@ TEST_CASE("one video in two rows, and one part in two rows, are rejected")
 TEST_CASE("a single subscription holds many lessons and exposes none")
 {
     auto catalog = make_media_catalog();
-    catalog.kinds["DEFAULT"] = "single";
+    catalog.kinds["DEFAULT"] = subscription_type::single;
     const auto plan = plan_media_changes(catalog, {make_part(3, 1, "DDDDDDDD")});
     CHECK_FALSE(plan.first_refused());
     CHECK(subscriptions_exposed_by(catalog, plan).empty());
@@ -127,15 +127,15 @@ TEST_CASE("a single subscription holds many lessons and exposes none")
 TEST_CASE("a group exposes all its lessons, a single one and a group of one expose none")
 {
     auto catalog = make_media_catalog();
-    catalog.kinds["ONE"] = "single";
-    catalog.kinds["DEFAULT"] = catalog.kinds["NOBODY"] = "group";
+    catalog.kinds["ONE"] = subscription_type::single;
+    catalog.kinds["DEFAULT"] = catalog.kinds["NOBODY"] = subscription_type::group;
     catalog.existing.push_back(make_part(3, 1, "DDDDDDDD", "ONE"));
     catalog.existing.push_back(make_part(3, 2, "EEEEEEEE", "LONE"));
     const auto uses = subscription_uses(catalog);
     REQUIRE(uses.size() == 4);
     CHECK(uses[0].code == "DEFAULT");
     CHECK(uses[0].is_default);
-    CHECK(uses[0].kind == "group");
+    CHECK(uses[0].kind == subscription_type::group);
     CHECK(uses[0].exposed_lesson_count == 2);
     CHECK(uses[0].videos == 3);
     CHECK(uses[1].code == "LONE");
@@ -143,7 +143,7 @@ TEST_CASE("a group exposes all its lessons, a single one and a group of one expo
     CHECK(uses[2].code == "NOBODY");
     CHECK(uses[2].lessons.empty());
     CHECK(uses[3].code == "ONE");
-    CHECK(uses[3].kind == "single");
+    CHECK(uses[3].kind == subscription_type::single);
     CHECK(uses[3].exposed_lesson_count == 0);
     for (const auto& u : uses)
         CHECK_FALSE(u.sentence.empty());

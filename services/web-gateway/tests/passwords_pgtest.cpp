@@ -328,7 +328,7 @@ TEST_CASE("a password can be removed unless it is the only sign-in method")
         passwords_fixture::sign_in_by_password(browser, "anna@example.org", "correct horse battery").status ==
         303);
     provider_settings methods;
-    methods.disabled_methods = {"email"};
+    methods.disabled_methods = {sign_in_option::email};
     school.gateway.set_up_providers(methods);
     const auto last = browser.post("/profile/password/remove", {{"csrf", browser.csrf()}});
     CHECK(last.status == 409);

@@ -47,7 +47,7 @@ std::string next_security_alert(running_gateway& gateway)
     gateway.run(work);
     std::string out;
     const auto due = gateway.take_email();
-    if (due && due->kind == security_alert_email_kind)
+    if (due && due->kind == "ways_in_changed")
         for (const auto& change : parse_security_changes(due->token))
             out += change.in_english() + "\n";
     return out;

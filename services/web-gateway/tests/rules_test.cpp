@@ -20,10 +20,10 @@ std::string error_from(F action)
     return "(accepted)";
 }
 
-access_rule make_rule(std::string scope, std::int64_t id, courses::rule_kind rule)
+access_rule make_rule(rule_scope scope, std::int64_t id, courses::rule_kind rule)
 {
     access_rule out;
-    out.scope = std::move(scope);
+    out.scope = scope;
     out.scope_id = id;
     out.rule = rule;
     return out;
@@ -33,21 +33,27 @@ access_rule make_rule(std::string scope, std::int64_t id, courses::rule_kind rul
 
 TEST_CASE("a rule names its scope, and the course's own id may be left out")
 {
-    CHECK(validate_rule(5, "course", {}, "always", {}).scope_id == 5);
-    CHECK(validate_rule(5, "course", 5, "always", {}).scope_id == 5);
-    CHECK(validate_rule(5, "lesson", 7, "after_days", 0).days == 0);
+    CHECK(validate_rule(5, rule_scope::course, {}, "always", {}).scope_id == 5);
+    CHECK(validate_rule(5, rule_scope::course, 5, "always", {}).scope_id == 5);
+    CHECK(validate_rule(5, rule_scope::lesson, 7, "after_days", 0).days == 0);
 }
 
 TEST_CASE("a rule that makes no sense is rejected with the field's name")
 {
-    CHECK(error_from([] { validate_rule(5, "course", 6, "always", {}); }) == "invalid_value scope_id");
-    CHECK(error_from([] { validate_rule(5, "step", 6, "always", {}); }) == "invalid_value scope");
-    CHECK(error_from([] { validate_rule(5, "lesson", {}, "always", {}); }) == "missing_field scope_id");
-    CHECK(error_from([] { validate_rule(5, "lesson", 0, "always", {}); }) == "invalid_value scope_id");
-    CHECK(error_from([] { validate_rule(5, "lesson", 6, "sometimes", {}); }) == "invalid_value rule");
-    CHECK(error_from([] { validate_rule(5, "lesson", 6, "after_days", {}); }) == "missing_field days");
-    CHECK(error_from([] { validate_rule(5, "lesson", 6, "after_days", -1); }) == "invalid_value days");
-    CHECK(error_from([] { validate_rule(5, "lesson", 6, "on_pass", 3); }) == "invalid_value days");
+    CHECK(error_from([] { validate_rule(5, rule_scope::course, 6, "always", {}); }) ==
+          "invalid_value scope_id");
+    CHECK(error_from([] { validate_rule_scope("step"); }) == "invalid_value scope");
+    CHECK(error_from([] { validate_rule(5, rule_scope::lesson, {}, "always", {}); }) ==
+          "missing_field scope_id");
+    CHECK(error_from([] { validate_rule(5, rule_scope::lesson, 0, "always", {}); }) ==
+          "invalid_value scope_id");
+    CHECK(
+        error_from([] { validate_rule(5, rule_scope::lesson, 6, "sometimes", {}); }) == "invalid_value rule");
+    CHECK(error_from([] { validate_rule(5, rule_scope::lesson, 6, "after_days", {}); }) ==
+          "missing_field days");
+    CHECK(error_from([] { validate_rule(5, rule_scope::lesson, 6, "after_days", -1); }) ==
+          "invalid_value days");
+    CHECK(error_from([] { validate_rule(5, rule_scope::lesson, 6, "on_pass", 3); }) == "invalid_value days");
 }
 
 TEST_CASE("the narrowest rule governs a lesson")
@@ -58,14 +64,14 @@ TEST_CASE("the narrowest rule governs a lesson")
     test_lesson.gradable_steps = 3;
     std::vector<access_rule> rules;
     CHECK(rule_for(test_lesson, rules).rule == courses::rule_kind::on_pass);
-    CHECK(rule_for(test_lesson, rules).scope == "default");
-    rules.push_back(make_rule("course", 5, courses::rule_kind::always));
+    CHECK_FALSE(rule_for(test_lesson, rules).scope.has_value());
+    rules.push_back(make_rule(rule_scope::course, 5, courses::rule_kind::always));
     CHECK(rule_for(test_lesson, rules).rule == courses::rule_kind::always);
-    rules.push_back(make_rule("module", 71, courses::rule_kind::manual));
-    CHECK(rule_for(test_lesson, rules).scope == "course");
-    rules.push_back(make_rule("module", 70, courses::rule_kind::on_enrollment));
+    rules.push_back(make_rule(rule_scope::module, 71, courses::rule_kind::manual));
+    CHECK(rule_for(test_lesson, rules).scope == rule_scope::course);
+    rules.push_back(make_rule(rule_scope::module, 70, courses::rule_kind::on_enrollment));
     CHECK(rule_for(test_lesson, rules).rule == courses::rule_kind::on_enrollment);
-    rules.push_back(make_rule("lesson", 7, courses::rule_kind::manual));
+    rules.push_back(make_rule(rule_scope::lesson, 7, courses::rule_kind::manual));
     CHECK(rule_for(test_lesson, rules).rule == courses::rule_kind::manual);
     CHECK(rule_for(test_lesson, rules).scope_id == 7);
 }
@@ -75,13 +81,13 @@ TEST_CASE("a lesson nobody can pass opens with the one before it unless an autho
     lesson test_lesson;
     test_lesson.id = 7;
     CHECK(rule_for(test_lesson, {}).rule == courses::rule_kind::with_previous);
-    CHECK(rule_for(test_lesson, {make_rule("lesson", 7, courses::rule_kind::manual)}).rule ==
+    CHECK(rule_for(test_lesson, {make_rule(rule_scope::lesson, 7, courses::rule_kind::manual)}).rule ==
           courses::rule_kind::manual);
-    CHECK(rule_for(test_lesson, {make_rule("course", 5, courses::rule_kind::on_pass)}).rule ==
+    CHECK(rule_for(test_lesson, {make_rule(rule_scope::course, 5, courses::rule_kind::on_pass)}).rule ==
           courses::rule_kind::with_previous);
-    CHECK(rule_for(test_lesson, {make_rule("course", 5, courses::rule_kind::always)}).rule ==
+    CHECK(rule_for(test_lesson, {make_rule(rule_scope::course, 5, courses::rule_kind::always)}).rule ==
           courses::rule_kind::always);
-    CHECK(rule_for(test_lesson, {make_rule("lesson", 7, courses::rule_kind::on_pass)}).rule ==
+    CHECK(rule_for(test_lesson, {make_rule(rule_scope::lesson, 7, courses::rule_kind::on_pass)}).rule ==
           courses::rule_kind::on_pass);
 }
 

@@ -302,9 +302,9 @@ TEST_CASE("a verified address or a password counts as a sign-in method only whil
         "update accounts.users set email_verified_at = now(), email_sign_in_disabled_at = null;"
         "insert into accounts.password_hashes (user_id, hash) values ('" +
         id + "', 'x')");
-    fixture.providers.disabled_methods = {"email", "password"};
+    fixture.providers.disabled_methods = {sign_in_option::email, sign_in_option::password};
     CHECK(fixture.unlink("telegram", browser).status == 409);
-    fixture.providers.disabled_methods = {"password"};
+    fixture.providers.disabled_methods = {sign_in_option::password};
     CHECK(fixture.unlink("telegram", browser).status == 303);
 
     CHECK_FALSE(browser.get("/profile").contains("/profile/password"));
@@ -419,7 +419,7 @@ TEST_CASE("each sign-in method can be disabled, and the others stay", "[with-all
         {"google", "/login/google"}};
     auto browser = fixture.new_browser();
     for (const auto& [off, unused] : marks) {
-        fixture.providers.disabled_methods = {off};
+        fixture.providers.disabled_methods = {base::find_enum<sign_in_option>(off).value()};
         const auto page = browser.get("/login");
         for (const auto& [provider, mark] : marks)
             CHECK(page.contains(mark) == (provider != off));

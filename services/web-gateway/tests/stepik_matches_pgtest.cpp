@@ -21,7 +21,7 @@ struct roster : testkit::database
         sql("insert into accounts.users (id, email) values ('" + std::string(ann) + "', 'ann@example.org')");
     }
 
-    std::string simulate_email_match(
+    stepik_match_outcome simulate_email_match(
         std::int64_t stepik_user_id, base::time_point as_of = base::now() + std::chrono::seconds(1))
     {
         sql("insert into learning.email_lookups (user_id, course_id, account_updated_at, looked_up_at, outcome,"
@@ -30,7 +30,7 @@ struct roster : testkit::database
             ") on conflict (user_id, course_id) do update set stepik_user_id = excluded.stepik_user_id");
         return deliver_match(stepik_user_id, as_of);
     }
-    std::string deliver_match(std::int64_t stepik_user_id, base::time_point as_of)
+    stepik_match_outcome deliver_match(std::int64_t stepik_user_id, base::time_point as_of)
     {
         events::stepik_account_found event;
         event.user_id = base::parse_uuid(ann).value();
@@ -52,13 +52,14 @@ struct roster : testkit::database
 
 TEST_CASE_METHOD(roster, "a Stepik user matched by email is linked once, and an event is published")
 {
-    CHECK(simulate_email_match(900) == "linked");
+    CHECK(simulate_email_match(900) == stepik_match_outcome::linked);
     CHECK(linked_stepik_id() == "900");
     CHECK(query_value("select actor || ' ' || reason from accounts.audit_log") ==
           "stepik-sync matched by email among the students of course 5");
     CHECK(query_value("select count(*) from accounts.outbox where type = 'account_linked'") == "1");
-    CHECK(simulate_email_match(900).empty()); // the message again
-    CHECK(simulate_email_match(901).empty()); // another course knows somebody else by it
+    CHECK(simulate_email_match(900) == stepik_match_outcome::obsolete); // the message again
+    CHECK(simulate_email_match(901) ==
+          stepik_match_outcome::obsolete); // another course knows somebody else by it
     CHECK(linked_stepik_id() == "900");
     CHECK(
         query_value("select outcome || ' ' || stepik_user_id from accounts.stepik_matches") == "linked 900");
@@ -67,10 +68,10 @@ TEST_CASE_METHOD(roster, "a Stepik user matched by email is linked once, and an 
 TEST_CASE_METHOD(roster, "an event links an account only if stepik-sync has recorded the match")
 {
     const auto soon = base::now() + std::chrono::seconds(1);
-    CHECK(deliver_match(900, soon) == "unwritten");
-    CHECK(simulate_email_match(901) == "linked");
+    CHECK(deliver_match(900, soon) == stepik_match_outcome::unwritten);
+    CHECK(simulate_email_match(901) == stepik_match_outcome::linked);
     sql("update accounts.users set stepik_user_id = null");
-    CHECK(deliver_match(900, soon + std::chrono::hours(1)) == "unwritten");
+    CHECK(deliver_match(900, soon + std::chrono::hours(1)) == stepik_match_outcome::unwritten);
     CHECK(linked_stepik_id() == "(none)");
 }
 
@@ -79,17 +80,18 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
     SECTION("the Stepik account belongs to somebody else here")
     {
         sql("insert into accounts.users (id, email, stepik_user_id) values (gen_random_uuid(), 'b@example.org', 900)");
-        CHECK(simulate_email_match(900) == "linked_to_other_user");
+        CHECK(simulate_email_match(900) == stepik_match_outcome::linked_to_other_user);
         CHECK(query_value("select outcome from accounts.stepik_matches") == "linked_to_other_user");
     }
     SECTION("the account has changed since its email was read")
     {
-        CHECK(simulate_email_match(900, base::now() - std::chrono::hours(1)).empty());
+        CHECK(
+            simulate_email_match(900, base::now() - std::chrono::hours(1)) == stepik_match_outcome::obsolete);
     }
     SECTION("its email is a suffix of another's")
     {
         sql("insert into accounts.users (id, email) values (gen_random_uuid(), 'JoAnn@example.org')");
-        CHECK(simulate_email_match(900) == "unclear");
+        CHECK(simulate_email_match(900) == stepik_match_outcome::unclear);
     }
     SECTION("an author's account, and a student of another author's, too")
     {
@@ -104,14 +106,15 @@ TEST_CASE_METHOD(roster, "linked, changed or ineligible accounts stay unchanged,
             "insert into learning.enrollments (course_id, stepik_user_id, last_read_at, first_seen_at, in_first_sweep,"
             " discovery_source) values (6, 900, now(), now(), true, gen_random_uuid())");
         CHECK(simulate_email_match(900) ==
-              "linked"); // the outcome does not reveal the other course, and the ID opens nothing there
+              stepik_match_outcome::
+                  linked); // the outcome does not reveal the other course, and the ID opens nothing there
         CHECK(query_value("select courses from accounts.v_unverified_stepik_ids") == "{5}");
         return;
     }
     SECTION("a staff account")
     {
         sql(std::string("insert into accounts.user_roles (user_id, role) values ('") + ann + "', 'support')");
-        CHECK(simulate_email_match(900).empty());
+        CHECK(simulate_email_match(900) == stepik_match_outcome::obsolete);
     }
     CHECK(linked_stepik_id() == "(none)");
 }

@@ -18,7 +18,7 @@ namespace coursegate::billing {
 
 nlohmann::json json_of(const payment& payment)
 {
-    return {{"payment_id", json_of(payment.payment_id)}, {"provider", payment.provider},
+    return {{"payment_id", json_of(payment.payment_id)}, {"provider", json_of(payment.provider)},
         {"amount", json_of(payment.amount)}, {"state", json_of(payment.state)},
         {"created_at", json_of(payment.created_at)}, {"succeeded_at", json_of(payment.succeeded_at)}};
 }
@@ -33,7 +33,7 @@ nlohmann::json json_of(const refund& refund)
 nlohmann::json json_of(const ledger_entry_view& entry)
 {
     return {{"entry_id", entry.entry_id}, {"transaction_key", entry.transaction_key},
-        {"account", entry.account}, {"provider", json_or_null(entry.provider)},
+        {"account", json_of(entry.account)}, {"provider", json_of(entry.provider)},
         {"amount", json_of(entry.amount)}, {"order_id", json_of(entry.order_id)}, {"at", json_of(entry.at)}};
 }
 

@@ -153,7 +153,7 @@ nlohmann::json product_list_json(const site::page_translator& tr, const product_
         const auto* price = preferred_price(product.prices, viewer);
         if (price && catalog.subscription_prices.contains(
                          {product.product_id, std::string(to_string(price->currency))}))
-            card.update({{"price", format_recurring_price(tr, *price, base::name_of(product.term))},
+            card.update({{"price", format_recurring_price(tr, *price, product.term)},
                 {"term", tr.text(msg("Subscription"))}});
         if (catalog.reserved.contains(product.product_id))
             card["seats_left"] = tr.text(msg("Seat reserved"));
@@ -337,7 +337,7 @@ product_view load_product_view(
     for (auto& price : out.product.prices) // from here on, the prices are those of all items
         price.parts *= out.quantity;
     out.renewal_start = renewable_term_end(tx, viewer.user_id, product_id);
-    if (out.product.term == term::month || out.product.term == term::year)
+    if (is_renewable_term(out.product.term))
         load_renewal_options(tx, out, viewer);
     const bool has_limited_seats = out.product.seats_left.has_value();
     if (has_limited_seats && !viewer.user_id.is_nil())
@@ -387,7 +387,7 @@ checkout_fields parse_checkout_query(const http::request& request)
 {
     checkout_fields checkout;
     checkout.code = request.query.get("code").value_or("");
-    checkout.plan = request.query.get("plan").value_or("");
+    checkout.plan = base::find_enum<checkout_plan>(request.query.get("plan").value_or(""));
     checkout.payment_option_key = request.query.get("payment_method").value_or("");
     if (const auto lesson = request.query.get("lesson"))
         checkout.lesson_id =
@@ -414,7 +414,7 @@ std::string checkout_path(const base::uuid& product_id, const checkout_fields& c
     add("from", checkout.tracking_tag);
     add("amount", checkout.amount);
     add("currency", checkout.currency);
-    add("plan", checkout.plan);
+    add("plan", checkout.plan ? std::string(base::name_of(*checkout.plan)) : std::string());
     add("payment_method", checkout.payment_option_key);
     return path_of_product(product_id) + query;
 }

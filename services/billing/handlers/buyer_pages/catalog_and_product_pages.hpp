@@ -31,6 +31,9 @@ async::task<std::optional<order_error>> begin_promo_attempt(
 async::task<void> end_promo_attempt(
     const context& ctx, const visitor& viewer, std::string code, std::optional<order_error> refusal);
 
+// How a product that can renew is bought.
+BOOST_DEFINE_ENUM_CLASS(checkout_plan, subscription, once)
+
 // What the buyer entered into a product's form, to fill the form in again.
 struct checkout_fields
 {
@@ -48,7 +51,7 @@ struct checkout_fields
     std::string currency{};     // of `amount`: "RUB"
     bool is_box_only = false;
     std::optional<std::string> full_name{};     // nothing: the form did not ask for it
-    std::string plan{};                         // "subscription" or "once"; empty: the buyer has not chosen
+    std::optional<checkout_plan> plan{};        // nothing: the buyer has not chosen
     std::optional<std::string> terms_version{}; // these two: what the form showed, as in order_input
     std::vector<std::string> renewal_terms{};
 };

@@ -77,7 +77,7 @@ void save_attendee_name(
 }
 
 // Whether the buyer could have chosen automatic renewal for this order.
-bool can_order_renew(db::transaction& tx, const order& order, const std::string& method)
+bool can_order_renew(db::transaction& tx, const order& order, provider_kind method)
 {
     return can_renew(method, order.term, order.full_price, order.total) &&
            std::ranges::count(list_renewing_providers(tx, order.seller_id), method) > 0;
@@ -93,7 +93,7 @@ http::response sold_out_page(const context& ctx, const visitor& viewer, const ba
     return to_response(ctx.pages.render_content("sold_out", data, reader_of(viewer)), 422);
 }
 
-async::task<void> start_payment(const context& ctx, base::uuid order_id, std::string method)
+async::task<void> start_payment(const context& ctx, base::uuid order_id, std::optional<provider_kind> method)
 {
     const auto payment = co_await ctx.db.transact(
         [&](db::transaction& tx) { return find_or_create_payment(tx, order_id, method); });
@@ -102,9 +102,10 @@ async::task<void> start_payment(const context& ctx, base::uuid order_id, std::st
 
 // Redirects to the order's page, which forwards to the provider's page: a form's response may not redirect
 // off the site.
-async::task<http::response> redirect_to_payment(const context& ctx, base::uuid order_id, std::string method)
+async::task<http::response> redirect_to_payment(
+    const context& ctx, base::uuid order_id, std::optional<provider_kind> method)
 {
-    co_await start_payment(ctx, order_id, std::move(method));
+    co_await start_payment(ctx, order_id, method);
     co_return http::response::redirect(path_of_purchase(order_id) + "?pay=1");
 }
 
@@ -147,7 +148,7 @@ checkout_fields read_checkout_form(site::form& form)
     checkout.tracking_tag = site::normalize_source_tag(form.text_or("from", ""));
     checkout.amount = form.text_or("amount", "");
     checkout.currency = form.text_or("currency", "");
-    checkout.plan = form.text_or("plan", "");
+    checkout.plan = base::find_enum<checkout_plan>(form.text_or("plan", ""));
     checkout.terms_version = form.text_if_sent("terms_version");
     std::istringstream terms_list(form.text_or("renewal_terms", ""));
     for (std::string terms_key; std::getline(terms_list, terms_key, ',');)
@@ -251,7 +252,7 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
         checkout.refusal = placed.refusal;
         co_return co_await render_product_page(ctx, viewer, product_id, checkout);
     }
-    if (placed.order.state != order_state::open || chosen_option.provider.empty())
+    if (placed.order.state != order_state::open || option->starts_with(' ')) // the key names no provider
         co_return http::response::redirect(path_of_purchase(placed.order.order_id));
     if (!placed.payment_id) // the form was sent twice
         co_return co_await redirect_to_payment(ctx, placed.order.order_id, chosen_option.provider);
@@ -271,15 +272,16 @@ async::task<http::response> handle_pay_order(
 {
     const auto order_id = site::path_uuid(request, "order");
     auto f = site::submitted_form(request);
-    const auto method = f.text("payment_method");
+    const auto choice = f.text("payment_method");
+    const auto method = base::find_enum<provider_kind>(choice);
     f.reject_unread_fields();
     const auto product_id = co_await ctx.db.read_once(
         [&](db::transaction& tx) { return load_own_order(tx, viewer, order_id).product_id; });
     const bool needs_sign_in_method = co_await needs_own_sign_in_method(ctx, viewer, product_id);
     if (needs_sign_in_method)
         co_return redirect_to_sign_in_setup(path_of_purchase(order_id));
-    if (method.find(' ') != method.npos) // a provider with a price
-        co_return co_await pay_in_other_currency(ctx, viewer, order_id, method);
+    if (choice.find(' ') != choice.npos) // a provider with a price
+        co_return co_await pay_in_other_currency(ctx, viewer, order_id, choice);
     const auto state = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto order = load_own_order(tx, viewer, order_id);
         if (order.email.empty() && provider_needs_email(method))
@@ -303,19 +305,21 @@ async::task<http::response> buy_product_route(
     order_input params;
     params.network = buyer_network(ctx, request);
     params.product_id = site::validate_uuid(body.text("product_id"), "product_id");
-    const auto method = body.optional_text("payment_method").value_or("");
+    const auto method_name = body.optional_text("payment_method").value_or("");
+    const auto method = base::find_enum<provider_kind>(method_name);
     const auto order_currency = validate_currency(body.text("currency"), "currency");
     params.expected = parse_money(body.text("amount"), order_currency);
     if (!params.expected)
         throw site::invalid("amount", "Enter an amount such as 1500 or 1500.50.");
-    if (method.empty() && params.expected->parts > 0)
+    if (method_name.empty() && params.expected->parts > 0)
         throw site::invalid("payment_method", "A payment method is required unless the price is 0.");
     params.quantity = body.optional_integer("quantity", 1, max_order_quantity).value_or(1);
     params.tracking_tag = site::normalize_source_tag(body.optional_text("from").value_or(""));
     const auto expected_unlock_mode = body.optional_choice<unlock_mode>("unlock_mode");
     const bool renews = body.optional_flag("renews").value_or(false);
-    const auto period = body.optional_text("term");
-    if (renews ? period != "month" && period != "year" : period.has_value())
+    const auto period_name = body.optional_text("term");
+    const auto period = base::find_enum<term>(period_name.value_or(""));
+    if (renews ? !period || !is_renewable_term(*period) : period_name.has_value())
         throw site::invalid("term", "Send month or year together with renews, and omit it otherwise.");
     params.terms_version = body.optional_text("terms_version");
     body.reject_unread_fields();
@@ -327,7 +331,7 @@ async::task<http::response> buy_product_route(
     const auto idempotency_key = request.headers.get("Idempotency-Key");
     params.order_id = idempotency_key
                           ? derive_order_id(viewer, *idempotency_key,
-                                title_with_quantity(method + (renews ? " renews" : ""), params.quantity))
+                                title_with_quantity(method_name + (renews ? " renews" : ""), params.quantity))
                           : base::new_uuid();
     params.user_id = viewer.user_id;
     params.email = viewer.email;
@@ -336,7 +340,7 @@ async::task<http::response> buy_product_route(
     bool is_renewable = false;
     const auto placed = co_await ctx.db.transact([&](db::transaction& tx) {
         auto out = place_order(tx, params);
-        is_renewable = !out.refusal && (renews || can_order_renew(tx, out.order, method));
+        is_renewable = !out.refusal && (renews || (method && can_order_renew(tx, out.order, *method)));
         if (!out.refusal && expected_unlock_mode &&
             *expected_unlock_mode != out.order.unlock_mode) // the rollback takes the order back
             throw site::request_error(site::error_kind::conflict, "unlock_mode_changed",

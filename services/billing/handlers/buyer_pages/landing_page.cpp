@@ -59,12 +59,19 @@ std::string path_of_shop(const base::uuid& seller_id)
     return "/shops/" + base::to_string(seller_id);
 }
 
-std::string business_type_label(const site::page_translator& tr, const std::string& kind)
+std::string business_type_label(const site::page_translator& tr, business_type kind)
 {
-    return tr.text(kind == "company"           ? msg("Company")
-                   : kind == "sole_proprietor" ? msg("Sole proprietor")
-                   : kind == "self_employed"   ? msg("Self-employed")
-                                               : msg("Individual"));
+    switch (kind) {
+    case business_type::self_employed:
+        return tr.text(msg("Self-employed"));
+    case business_type::sole_proprietor:
+        return tr.text(msg("Sole proprietor"));
+    case business_type::company:
+        return tr.text(msg("Company"));
+    case business_type::person:
+        break;
+    }
+    return tr.text(msg("Individual"));
 }
 
 nlohmann::json landing_page_json(

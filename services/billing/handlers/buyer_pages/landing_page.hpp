@@ -19,7 +19,7 @@ namespace coursegate::billing {
 std::string path_of_shop(const base::uuid& seller_id);
 
 // "Sole proprietor"; `kind` as in seller_terms.
-std::string business_type_label(const site::page_translator& tr, const std::string& kind);
+std::string business_type_label(const site::page_translator& tr, business_type kind);
 
 // `course_cover`: the path of the image to show if the seller has uploaded none; may be empty.
 nlohmann::json landing_page_json(

@@ -59,7 +59,7 @@ struct purchase_view
     money remaining; // to be paid
     std::vector<payment> payments;
     std::vector<refund> refunds;
-    std::vector<std::string> payment_methods; // for the amount still due
+    std::vector<provider_kind> payment_methods; // for the amount still due
     std::vector<currency_option> in_other_currencies;
     checkout_return return_kind = checkout_return::other;
     std::optional<billing::product> product;
@@ -70,10 +70,10 @@ struct purchase_view
     bool is_owned = false;   // the buyer owns the same through another order
     bool is_event_cancelled = false;
     std::optional<missing_enrollment> to_enrol;
-    std::vector<waitlist_entry> waitlist_entries; // for the same product
-    std::vector<std::string> in_test_mode;        // providers; read for staff only
-    std::optional<subscription> subscribed;       // that the order belongs to
-    std::vector<std::string> renewing_providers;  // read for an open order with the buyer's consent
+    std::vector<waitlist_entry> waitlist_entries;  // for the same product
+    std::vector<provider_kind> in_test_mode;       // read for staff only
+    std::optional<subscription> subscribed;        // that the order belongs to
+    std::vector<provider_kind> renewing_providers; // read for an open order with the buyer's consent
 
     // The buyer has opened the next period's order to change the payment method.
     bool is_method_change() const
@@ -352,11 +352,11 @@ nlohmann::json payment_buttons_json(const site::page_translator& tr, const purch
     }
     auto out = nlohmann::json::array();
     for (const auto& method : options)
-        out.push_back(
-            {{"payment_method", method}, {"how", payment_method_label(tr, method, view.in_test_mode)},
-                {"sum", format_money(view.remaining, tr.language())}});
+        out.push_back({{"payment_method", base::name_of(method)},
+            {"how", payment_method_label(tr, method, view.in_test_mode)},
+            {"sum", format_money(view.remaining, tr.language())}});
     for (const auto& other : view.in_other_currencies) {
-        auto method_label = payment_method_label(tr, other.option.provider, view.in_test_mode);
+        auto method_label = payment_method_label(tr, other.option.provider.value(), view.in_test_mode);
         if (view.order.has_renewal_consent) // the buyer has agreed to no price in this currency
             method_label =
                 tr.text(view.order.is_renewal()
@@ -390,7 +390,7 @@ std::string reorder_path(const order& order)
 void add_renewal_data(nlohmann::json& data, const site::page_translator& tr, const purchase_view& view)
 {
     const bool is_open = view.order.state == order_state::open;
-    const auto renews = [&](const std::string& method) {
+    const auto renews = [&](provider_kind method) {
         return std::ranges::count(view.renewing_providers, method) > 0;
     };
     if (view.subscribed) {
@@ -429,7 +429,8 @@ void add_payment_data(nlohmann::json& data, const site::page_translator& tr, con
     const bool can_pay = stage == purchase_status::needs_payment_method ||
                          stage == purchase_status::payment_failed || stage == purchase_status::partially_paid;
     auto options = can_pay || can_change ? payment_buttons_json(tr, view) : nlohmann::json::array();
-    if (!options.empty() && (can_pay || options.front()["payment_method"] == view.payments.front().provider))
+    if (!options.empty() && (can_pay || options.front()["payment_method"] ==
+                                            std::string(base::name_of(view.payments.front().provider))))
     {
         if (can_pay)
             data["first"].push_back(options.front());
@@ -554,8 +555,7 @@ order load_own_order(db::transaction& tx, const visitor& viewer, const base::uui
 
 async::task<bool> needs_own_sign_in_method(const context& ctx, const visitor& viewer, base::uuid product_id)
 {
-    if (viewer.auth.signed_in_by != "code" &&
-        viewer.auth.signed_in_by != "staff_link") // only these sessions can come from another author
+    if (!site::is_issued_by_staff(viewer.auth.signed_in_by)) // only these can come from another author
         co_return false;
     co_return co_await ctx.db.read_once(
         [&](db::transaction& tx) { return other_author_can_sign_in(tx, viewer.session_id, product_id); });

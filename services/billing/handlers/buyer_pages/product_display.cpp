@@ -35,7 +35,7 @@ int currency_rank(currency currency, const site::visitor& viewer)
 
 bool is_in_mini_app(const site::visitor& viewer)
 {
-    return viewer.auth.signed_in_by == "mini_app";
+    return viewer.is_in_mini_app();
 }
 
 std::string format_access_term(const site::page_translator& tr, const product& product)
@@ -166,21 +166,25 @@ nlohmann::json item_links_json(const site::page_translator& tr, const std::vecto
     return out;
 }
 
-std::string payment_method_label(const site::page_translator& tr, std::string_view provider)
+std::string payment_method_label(const site::page_translator& tr, provider_kind provider)
 {
-    if (provider == "yookassa")
+    switch (provider) {
+    case provider_kind::yookassa:
         return tr.text(msg("Card or SBP via YooKassa"));
-    if (provider == "stripe")
+    case provider_kind::stripe:
         return tr.text(msg("Card issued outside Russia, via Stripe"));
-    if (provider == "crypto_pay")
+    case provider_kind::crypto_pay:
         return tr.text(msg("Cryptocurrency via Crypto Bot in Telegram"));
-    if (provider == "stars")
+    case provider_kind::stars:
         return tr.text(msg("Pay with Telegram Stars"));
+    case provider_kind::transfer:
+        break;
+    }
     return tr.text(msg("Pay by bank transfer"));
 }
 
 std::string payment_method_label(
-    const site::page_translator& tr, std::string_view provider, const std::vector<std::string>& in_test_mode)
+    const site::page_translator& tr, provider_kind provider, const std::vector<provider_kind>& in_test_mode)
 {
     auto method = payment_method_label(tr, provider);
     if (std::ranges::count(in_test_mode, provider) == 0)
@@ -206,9 +210,15 @@ std::vector<std::string> non_empty_lines(const std::string& text)
     return out;
 }
 
+std::string payment_option::key_without_amount() const
+{
+    const std::string name(provider ? base::name_of(*provider) : std::string_view());
+    return name + " " + std::string(to_string(price.currency)) + " ";
+}
+
 std::string payment_option::form_key() const
 {
-    return provider + " " + std::string(to_string(price.currency)) + " " + std::to_string(price.parts);
+    return key_without_amount() + std::to_string(price.parts);
 }
 
 payment_option payment_option::from_form_key(const std::string& key)
@@ -217,7 +227,7 @@ payment_option payment_option::from_form_key(const std::string& key)
     const auto second = key.find(' ', first == key.npos ? first : first + 1);
     if (second != key.npos) {
         payment_option out;
-        out.provider = key.substr(0, first);
+        out.provider = base::find_enum<provider_kind>(key.substr(0, first));
         const auto chosen_currency =
             parse_currency(std::string_view(key).substr(first + 1, second - first - 1));
         const auto* end = key.data() + key.size();

@@ -48,10 +48,10 @@ std::string path_to_videos(const std::vector<content>& contents);
 nlohmann::json item_links_json(const site::page_translator& tr, const std::vector<content_view>& parts);
 
 // "Card or SBP via YooKassa"
-std::string payment_method_label(const site::page_translator& tr, std::string_view provider);
+std::string payment_method_label(const site::page_translator& tr, provider_kind provider);
 // The same, with a warning if the provider is one of `in_test_mode`.
 std::string payment_method_label(
-    const site::page_translator& tr, std::string_view provider, const std::vector<std::string>& in_test_mode);
+    const site::page_translator& tr, provider_kind provider, const std::vector<provider_kind>& in_test_mode);
 // "paid", or "paid (test)".
 std::string with_test_suffix(const site::page_translator& tr, const std::string& text, bool is_test);
 
@@ -60,9 +60,10 @@ std::vector<std::string> non_empty_lines(const std::string& text); // without em
 // One payment method for a product.
 struct payment_option
 {
-    std::string provider; // empty: there is nothing to pay
+    std::optional<provider_kind> provider; // nothing: there is nothing to pay
     money price;
 
+    std::string key_without_amount() const; // "yookassa RUB "
     // The form's value for this option: "yookassa RUB 150000", with the price that the page showed.
     std::string form_key() const;
     // Throws `request_error` naming "way".

@@ -70,18 +70,17 @@ std::string order_error_text(const site::page_translator& tr, order_error error)
 // A code that counts only after sign-in may have lowered the price, or left nothing to pay.
 bool is_option_selected(const payment_option& option, const checkout_fields& checkout)
 {
-    if (option.provider.empty())
+    if (!option.provider)
         return !checkout.payment_option_key.empty();
-    return checkout.payment_option_key.starts_with(
-        option.provider + " " + std::string(to_string(option.price.currency)) + " ");
+    return checkout.payment_option_key.starts_with(option.key_without_amount());
 }
 
 std::string pay_button_label(const site::page_translator& tr, const payment_option& option)
 {
-    return tr.text(option.provider == "crypto_pay" ? msg("Pay {price} in crypto")
-                   : option.provider == "stars"    ? msg("Pay {price} with Stars")
-                   : option.provider == "transfer" ? msg("Pay {price} by transfer")
-                                                   : msg("Pay {price} by card"),
+    return tr.text(option.provider == provider_kind::crypto_pay ? msg("Pay {price} in crypto")
+                   : option.provider == provider_kind::stars    ? msg("Pay {price} with Stars")
+                   : option.provider == provider_kind::transfer ? msg("Pay {price} by transfer")
+                                                                : msg("Pay {price} by card"),
         {{"price", format_money(option.price, tr.language())}});
 }
 
@@ -89,9 +88,9 @@ std::string pay_button_label(const site::page_translator& tr, const payment_opti
 std::optional<money> renewal_price(const product_view& view, const payment_option& option)
 {
     const auto regular = std::ranges::find(view.product.prices, option.price.currency, &money::currency);
-    if (std::ranges::count(view.renewing_providers, option.provider) == 0 ||
+    if (!option.provider || std::ranges::count(view.renewing_providers, *option.provider) == 0 ||
         regular == view.product.prices.end() ||
-        !can_renew(option.provider, base::name_of(view.product.term), *regular, option.price))
+        !can_renew(*option.provider, view.product.term, *regular, option.price))
         return std::nullopt;
     return *regular;
 }
@@ -100,7 +99,8 @@ std::optional<money> renewal_price(const product_view& view, const payment_optio
 bool sells_subscription(const product_view& view, const checkout_fields& checkout)
 {
     return !view.payment_options.empty() && renewal_price(view, view.payment_options.front()) &&
-           checkout.plan != "once" && (checkout.plan == "subscription" || !view.renewal_start);
+           checkout.plan != checkout_plan::once &&
+           (checkout.plan == checkout_plan::subscription || !view.renewal_start);
 }
 
 // `checkout.plan` says how the option is sold.
@@ -116,16 +116,16 @@ nlohmann::json payment_option_json(const site::page_translator& tr, const produc
                                                                                  : msg("Get it for free"))},
         {"button", pay_button_label(tr, option)}, {"option_path", path},
         {"sign_in", "/login?next=" + base::percent_encode(next)},
-        {"how", option.provider.empty() ? std::string()
-                                        : payment_method_label(tr, option.provider, view.in_test_mode)}};
-    if (checkout.plan == "once")
+        {"how",
+            option.provider ? payment_method_label(tr, *option.provider, view.in_test_mode) : std::string()}};
+    if (checkout.plan == checkout_plan::once)
         out["button"] = tr.text(
             view.product.term == term::year ? msg("One year for {price}") : msg("One month for {price}"),
             {{"price", price}});
-    if (checkout.plan != "subscription")
+    if (checkout.plan != checkout_plan::subscription)
         return out;
     const auto regular = renewal_price(view, option).value();
-    const auto recurring = format_recurring_price(tr, regular, base::name_of(view.product.term));
+    const auto recurring = format_recurring_price(tr, regular, view.product.term);
     const base::time_point next_charge = option.price.currency == currency::stars
                                              ? tr.now() + star_period
                                              : view.first_term_end.value() - charge_lead_time;
@@ -150,9 +150,10 @@ void add_payment_options(
     for (const auto& offered : view.payment_options) {
         const auto regular = renewal_price(view, offered);
         if (regular)
-            renewal_terms += (renewal_terms.empty() ? "" : ",") +
-                             renewal_terms_key(base::name_of(view.product.term), *regular);
-        checkout.plan = subscribes && regular ? "subscription" : has_plans ? "once" : "";
+            renewal_terms +=
+                (renewal_terms.empty() ? "" : ",") + renewal_terms_key(view.product.term, *regular);
+        const auto plan = subscribes && regular ? checkout_plan::subscription : checkout_plan::once;
+        checkout.plan = has_plans ? std::optional(plan) : std::nullopt;
         auto option = payment_option_json(tr, view, offered, checkout);
         option["is_other_plan"] = subscribes && !regular;
         data[&offered == &view.payment_options.front() ? "first" : "others"].push_back(std::move(option));
@@ -161,9 +162,9 @@ void add_payment_options(
     data["has_others"] = view.payment_options.size() > 1;
     if (!has_plans)
         return;
-    data["plan"] = subscribes ? "subscription" : "once";
+    data["plan"] = base::name_of(subscribes ? checkout_plan::subscription : checkout_plan::once);
     data["renewal_terms"] = renewal_terms;
-    checkout.plan = subscribes ? "once" : "subscription";
+    checkout.plan = subscribes ? checkout_plan::once : checkout_plan::subscription;
     data["other_plan"] = payment_option_json(tr, view, *renewable, checkout);
     if (subscribes) {
         const bool is_same_offer = !checkout.refusal && checkout.terms_version == view.terms_version;
@@ -261,13 +262,13 @@ void add_order_form(nlohmann::json& data, const site::page_translator& tr, const
     data["may_go_on"] = !may_own_already && !view.payment_options.empty() &&
                         is_option_selected(view.payment_options.front(), checkout) && !view.refusal &&
                         !view.renewal_start && !view.gain.needs_warning() && checkout.error.empty() &&
-                        !sells_subscription(view, checkout) && checkout.plan != "subscription";
+                        !sells_subscription(view, checkout) && checkout.plan != checkout_plan::subscription;
     data["needs_email"] =
         !view.payment_options.empty() && provider_needs_email(view.payment_options.front().provider);
     data["asks_email"] = !checkout.payment_option_key.empty() && email.empty();
     data["terms_version"] = view.terms_version;
     // The preview would push the button off a phone's screen.
-    data["has_chosen_plan"] = !checkout.plan.empty() && !viewer.user_id.is_nil();
+    data["has_chosen_plan"] = checkout.plan.has_value() && !viewer.user_id.is_nil();
 }
 
 } // namespace
@@ -288,7 +289,7 @@ void put_chosen_option_first(product_view& view, const checkout_fields& checkout
 {
     std::ranges::stable_sort(view.payment_options, {}, [&](const payment_option& option) {
         return std::pair(!is_option_selected(option, checkout),
-            checkout.plan == "subscription" && !renewal_price(view, option));
+            checkout.plan == checkout_plan::subscription && !renewal_price(view, option));
     });
 }
 

@@ -24,7 +24,7 @@ struct product_view
     landing_content landing;
     std::optional<base::time_point> renews_until{};
     std::vector<payment_option> payment_options;
-    std::vector<std::string> in_test_mode; // providers
+    std::vector<provider_kind> in_test_mode;
     std::optional<order_error> refusal;
     bool is_off_sale = false; // for this visitor
     bool has_code = false;    // a valid promo code is applied
@@ -41,7 +41,7 @@ struct product_view
         renewal_start{};                      // set if buying would renew: when the visitor's term ends
     std::optional<subscription> subscribed;   // the visitor's, unless it is cancelled
     std::vector<std::string> replaced_titles; // of the subscriptions that one to this product would end
-    std::vector<std::string> renewing_providers;
+    std::vector<provider_kind> renewing_providers;
     std::optional<base::time_point> first_term_end{}; // if the visitor subscribed now
     std::optional<site::request_error> amount_error;  // of a product with a custom amount
 };

@@ -55,7 +55,8 @@ nlohmann::json method_change_json(
         {"sum", format_money(subscription.amount, tr.language())},
         {"day", tr.format_day(subscription.renews_at)}};
     for (const auto& provider : offer.providers)
-        out["providers"].push_back({{"provider", provider}, {"how", payment_method_label(tr, provider)}});
+        out["providers"].push_back(
+            {{"provider", base::name_of(provider)}, {"how", payment_method_label(tr, provider)}});
     return out;
 }
 
@@ -98,7 +99,7 @@ async::task<http::response> handle_change_payment_method(
     const auto order_id = site::path_uuid(request, "order");
     auto form = site::submitted_form(request);
     const auto period = static_cast<int>(site::validate_number(form.text("period"), "period", 2, 100'000));
-    const auto provider = form.text("payment_method");
+    const auto provider = base::find_enum<provider_kind>(form.text("payment_method"));
     form.reject_unread_fields();
     const auto subscription = co_await ctx.db.snapshot(
         [&](db::transaction& tx) { return load_own_subscription(tx, viewer, order_id); });
@@ -141,11 +142,10 @@ async::task<http::response> cancel_own_subscription_route(
 
 } // namespace
 
-std::string format_recurring_price(
-    const site::page_translator& tr, const money& amount, std::string_view term)
+std::string format_recurring_price(const site::page_translator& tr, const money& amount, billing::term term)
 {
     return tr.text(amount.currency == currency::stars ? msg("{amount} every 30 days")
-                   : term == "year"                   ? msg("{amount} a year")
+                   : term == term::year               ? msg("{amount} a year")
                                                       : msg("{amount} a month"),
         {{"amount", format_money(amount, tr.language())}});
 }

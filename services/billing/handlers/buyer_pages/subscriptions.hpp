@@ -10,9 +10,8 @@
 
 namespace coursegate::billing {
 
-// "1 500 ₽ a month". `term` is "month", "year", or "days" for Telegram's 30; a month in Stars is those 30 days, too.
-std::string format_recurring_price(
-    const site::page_translator& tr, const money& amount, std::string_view term);
+// "1 500 ₽ a month". A price in Stars is for Telegram's 30 days, whatever the term.
+std::string format_recurring_price(const site::page_translator& tr, const money& amount, billing::term term);
 
 // What the buyer agrees to by ticking the checkbox. The order keeps it.
 std::string renewal_consent_text(const site::page_translator& tr);

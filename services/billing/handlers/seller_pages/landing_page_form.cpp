@@ -57,7 +57,7 @@ async::task<void> save_landing_page(const context& ctx, const visitor& viewer, c
         save_landing_texts(tx, id, form_values);
         std::string changed = "texts";
         for (const auto& [kind, jpeg] : uploads) {
-            save_product_image(tx, id, kind, jpeg);
+            save_product_image(tx, id, base::find_enum<picture_kind>(kind).value(), jpeg);
             changed += ", " + kind;
         }
         audit_landing_change(tx, by, product, changed);

@@ -23,12 +23,12 @@ using texts::msg;
 constexpr int entries_per_page = 100;
 constexpr int csv_rows_per_chunk = 1000; // rows per chunk of the CSV file
 
-constexpr auto account_names = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"sales", msg("Revenue")},
-    {"provider", msg("Provider balances")},
-    {"buyer", msg("Owed to buyers")},
-    {"fees", msg("Fees")},
-    {"disputes", msg("Chargebacks")},
+constexpr auto account_names = std::to_array<std::pair<ledger_account, std::string_view>>({
+    {ledger_account::sales, msg("Revenue")},
+    {ledger_account::provider, msg("Provider balances")},
+    {ledger_account::buyer, msg("Owed to buyers")},
+    {ledger_account::fees, msg("Fees")},
+    {ledger_account::disputes, msg("Chargebacks")},
 });
 
 // "payment/<id>/received"
@@ -51,9 +51,10 @@ std::string transaction_label(const shop_translator& tr, std::string_view transa
 
 // The accounts "buyer" and "sales" have negative balances in the ledger. A page about one of them flips the
 // sign.
-money with_display_sign(const money& amount, const std::string& account)
+money with_display_sign(const money& amount, std::optional<ledger_account> account)
 {
-    return {account == "sales" || account == "buyer" ? -amount.parts : amount.parts, amount.currency};
+    const bool is_negative = account == ledger_account::sales || account == ledger_account::buyer;
+    return {is_negative ? -amount.parts : amount.parts, amount.currency};
 }
 
 // "1500,00" in languages that write a decimal comma.
@@ -133,9 +134,9 @@ async::task<http::response> ledger_page(const context& ctx, http::request& reque
     });
     const bool has_more = site::drop_extra_row(rows, entries_per_page);
 
-    const auto& account = params.filter.account;
+    const auto account = base::find_enum<ledger_account>(params.filter.account);
     nlohmann::json data{{"path", shops.shop_page_path("")}, {"none", rows.empty()},
-        {"is_all", account.empty()}, {"one_order", params.filter.order_id.has_value()}};
+        {"is_all", params.filter.account.empty()}, {"one_order", params.filter.order_id.has_value()}};
     for (const auto& [key, name] : account_names)
         if (key == account)
             data["account"] = tr.text(name);
@@ -148,7 +149,7 @@ async::task<http::response> ledger_page(const context& ctx, http::request& reque
             {"total", tr.money_text(with_display_sign(row.amount, account))}};
         for (const auto& [key, name] : account_names)
             if (key == row.account)
-                entry["account"] = row.provider.empty() ? tr.text(name) : tr.provider_label(row.provider);
+                entry["account"] = row.provider ? tr.provider_label(*row.provider) : tr.text(name);
         data["rows"].push_back(std::move(entry));
     }
     if (has_more)
@@ -168,7 +169,7 @@ async::task<http::response> export_ledger_csv(
     if (shops.empty())
         throw site::not_found("Seller not found.");
     params->filter.seller_id = shops.current().seller_id;
-    params->filter.account = "provider";
+    params->filter.account = base::name_of(ledger_account::provider);
 
     const site::csv_writer csv(tr.language());
     const auto header_row = csv.format_row({tr.text(msg("Date and time")), tr.text(msg("Order")),
@@ -188,8 +189,9 @@ async::task<http::response> export_ledger_csv(
             out.rows += csv.format_row(
                 {site::format_date_time(row.at, tr.seen_by), std::to_string(row.order_number), row.title,
                     row.email, with_test_suffix(tr, transaction_label(tr, row.transaction_key), row.is_test),
-                    tr.provider_label(row.provider), is_inflow ? amount : std::string(),
-                    is_inflow ? std::string() : amount, std::string(to_string(row.amount.currency)),
+                    row.provider ? tr.provider_label(*row.provider) : std::string(),
+                    is_inflow ? amount : std::string(), is_inflow ? std::string() : amount,
+                    std::string(to_string(row.amount.currency)),
                     row.quantity ? std::to_string(*row.quantity) : std::string(), row.tracking_tag});
         }
         out.is_last = rows.size() < static_cast<std::size_t>(csv_rows_per_chunk);

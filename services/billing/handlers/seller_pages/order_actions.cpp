@@ -91,7 +91,7 @@ async::task<http::response> handle_refund_order(
                 msg("Part of this order was refunded after you opened this page. Review the order again."));
         refund_items_as_staff(tx, by, order.order_id, 1, decision.reason);
     };
-    const refund_fields form_values{amount, reason, returned ? "piece" : "refund"};
+    const refund_fields form_values{amount, reason, returned ? order_form::piece : order_form::refund};
     co_return co_await apply_order_action(ctx, request, viewer, call, change, form_values);
 }
 
@@ -204,7 +204,7 @@ async::task<http::response> handle_dispute(const context& ctx, http::request& re
             close_dispute(tx, by, id, action == "won" ? dispute_outcome::won : dispute_outcome::lost);
         }
     };
-    const refund_fields form_values{amount, note, action == "open" ? "dispute" : ""};
+    const refund_fields form_values{amount, note, action == "open" ? order_form::dispute : order_form::other};
     co_return co_await apply_order_action(ctx, request, viewer, call, change, form_values);
 }
 

@@ -94,7 +94,7 @@ order_details load_order_details(db::transaction& tx, const visitor& viewer, con
     out.prepayments = final_receipts_of(tx, order_id);
     out.missing_receipts = missing_receipts_of(tx, order_id);
     const auto terms = find_seller_terms(tx, out.order.seller_id);
-    out.is_self_employed = (terms && terms->kind == "self_employed") ||
+    out.is_self_employed = (terms && terms->kind == business_type::self_employed) ||
                            is_self_employed(list_provider_accounts(tx, out.order.seller_id));
     return out;
 }
@@ -177,10 +177,10 @@ struct order_presenter : shop_translator
         };
         bool has_arrived = false;
         for (const auto& payment : details.payments) {
-            if (payment.provider == "transfer" && payment.state == payment_state::open)
+            if (payment.provider == provider_kind::transfer && payment.state == payment_state::open)
                 add(base::to_string(payment.payment_id), payment.amount);
-            has_arrived =
-                has_arrived || (payment.provider == "transfer" && payment.state == payment_state::succeeded);
+            has_arrived = has_arrived || (payment.provider == provider_kind::transfer &&
+                                             payment.state == payment_state::succeeded);
         }
         if (out.empty() && has_arrived && details.order.state == order_state::open &&
             details.missing.parts > 0)
@@ -195,10 +195,11 @@ struct order_presenter : shop_translator
             if (refund.state == refund_state::stuck)
                 out.push_back({{"refund_id", base::to_string(refund.refund_id)},
                     {"total", money_text(refund.amount)}, {"payment_method", provider_label(refund.provider)},
-                    {"is_transfer", refund.provider == "transfer"},
-                    {"cause",
-                        refund.detail == "manual" ? std::string() : text(refund_failure_text(refund.detail))},
-                    {"detail", refund.detail == "manual" ? std::string() : refund.detail}});
+                    {"is_transfer", refund.provider == provider_kind::transfer},
+                    {"cause", refund.detail == manual_refund_detail
+                                  ? std::string()
+                                  : text(refund_failure_text(refund.detail))},
+                    {"detail", refund.detail == manual_refund_detail ? std::string() : refund.detail}});
         return out;
     }
 
@@ -277,7 +278,7 @@ struct order_presenter : shop_translator
     void add_refund_and_dispute_forms(
         nlohmann::json& data, const order_details& details, const refund_fields& form_values) const
     {
-        const auto amount_for = [&](std::string_view form, const money& remaining) {
+        const auto amount_for = [&](order_form form, const money& remaining) {
             return nlohmann::json{
                 {"amount", form_values.form == form ? form_values.amount : format_plain_amount(remaining)},
                 {"in", currency_name(remaining.currency)}};
@@ -288,12 +289,13 @@ struct order_presenter : shop_translator
             all.parts += remaining.parts;
             if (remaining.parts == 0 || data.contains("disputable"))
                 continue;
-            data["disputable"] = amount_for("dispute", remaining);
+            data["disputable"] = amount_for(order_form::dispute, remaining);
             data["disputable"]["payment_id"] = base::to_string(payment.payment_id);
-            data["disputable"]["note"] = form_values.form == "dispute" ? form_values.reason : std::string();
+            data["disputable"]["note"] =
+                form_values.form == order_form::dispute ? form_values.reason : std::string();
         }
         if (all.parts > 0)
-            data["left"] = amount_for("refund", all);
+            data["left"] = amount_for(order_form::refund, all);
         // A partial refund may have revoked access, and the seller can still refund the rest.
         const bool is_paid = details.order.state == order_state::paid;
         data["is_refundable"] = is_paid || (details.order.state == order_state::refunded && all.parts > 0);
@@ -304,14 +306,14 @@ struct order_presenter : shop_translator
             is_paid && quantity > 1 && !is_in_stars)
             data["piece"] = {{"seen", details.order.returned}, {"of", quantity},
                 {"share", all.parts > 0 ? money_text(prorate_amount(all, 1, quantity)) : std::string()},
-                {"was_sent", form_values.form == "piece"},
-                {"why", form_values.form == "piece" ? form_values.reason : std::string()}};
+                {"was_sent", form_values.form == order_form::piece},
+                {"why", form_values.form == order_form::piece ? form_values.reason : std::string()}};
         if (all.parts > 0 && !details.duplicates.empty())
             data["twice"] = {{"first", std::to_string(details.duplicates.front().first_number)},
                 {"amount", format_plain_amount(all)}, {"total", money_text(all)}};
-        data["reason"] = form_values.form == "refund" ? form_values.reason : std::string();
-        data["refund_was_sent"] = form_values.form == "refund";
-        data["dispute_was_sent"] = form_values.form == "dispute";
+        data["reason"] = form_values.form == order_form::refund ? form_values.reason : std::string();
+        data["refund_was_sent"] = form_values.form == order_form::refund;
+        data["dispute_was_sent"] = form_values.form == order_form::dispute;
     }
 };
 

@@ -15,11 +15,19 @@ std::string_view order_state_label(const order& order);
 // Throws `request_error`: not_found for another seller's order, forbidden if the visitor has read-only access.
 order load_managed_order(db::transaction& tx, const visitor& viewer, const base::uuid& order_id);
 
+enum class order_form
+{
+    other,
+    refund,
+    piece, // the refund of some of the order's items
+    dispute,
+};
+
 // The fields of the refund form or the dispute form as entered, to fill that form in again after an error.
 struct refund_fields
 {
     std::string amount{}, reason{};
-    std::string_view form{}; // "refund", "piece" or "dispute"; empty: another form was sent
+    order_form form = order_form::other; // the one that was sent
 };
 async::task<http::response> render_order_page(const context& ctx, const visitor& viewer, base::uuid order_id,
     std::string error, refund_fields form_values);

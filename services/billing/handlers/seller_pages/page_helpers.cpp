@@ -27,6 +27,11 @@ constexpr auto sales_tabs = std::to_array<std::pair<std::string_view, std::strin
 
 } // namespace
 
+std::string path_of_provider(provider_kind provider)
+{
+    return std::string(sales_path) + "/payment-methods/" + std::string(base::name_of(provider));
+}
+
 std::string path_of_order(const base::uuid& order_id)
 {
     return std::string(sales_path) + "/orders/" + base::to_string(order_id);
@@ -43,17 +48,21 @@ std::string shop_translator::format_plain_amount(const money& amount)
     return out.ends_with(".00") ? out.substr(0, out.size() - 3) : out;
 }
 
-std::string shop_translator::provider_label(std::string_view name) const
+std::string shop_translator::provider_label(provider_kind provider) const
 {
-    if (name == "yookassa")
+    switch (provider) {
+    case provider_kind::yookassa:
         return text(msg("YooKassa"));
-    if (name == "stripe")
+    case provider_kind::stripe:
         return "Stripe";
-    if (name == "crypto_pay")
+    case provider_kind::crypto_pay:
         return "Crypto Pay";
-    if (name == "stars")
+    case provider_kind::stars:
         return text(msg("Telegram Stars"));
-    return name == "transfer" ? text(msg("Bank transfer")) : std::string(name);
+    case provider_kind::transfer:
+        break;
+    }
+    return text(msg("Bank transfer"));
 }
 
 std::string shop_translator::currency_name(currency currency) const

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/money.hpp"
+#include "domain/provider_kind.hpp"
 #include "handlers/context.hpp"
 #include "storage/permissions/team_permissions.hpp"
 
@@ -27,6 +28,7 @@ inline constexpr std::array all_currencies{currency::rub, currency::uah, currenc
     currency::usdt, currency::ton, currency::stars};
 
 std::string path_of_order(const base::uuid& order_id);
+std::string path_of_provider(provider_kind provider);             // the form of its account
 std::string path_of_product_editor(const base::uuid& product_id); // the product's edit page
 
 struct shop_translator : site::page_translator
@@ -35,7 +37,7 @@ struct shop_translator : site::page_translator
 
     std::string money_text(const money& amount) const { return format_money(amount, language()); }
     static std::string format_plain_amount(const money& amount); // as people write it: "1500", "1500.50"
-    std::string provider_label(std::string_view name) const;     // "YooKassa"
+    std::string provider_label(provider_kind provider) const;    // "YooKassa"
     std::string currency_name(currency currency) const;          // "rubles"
 };
 

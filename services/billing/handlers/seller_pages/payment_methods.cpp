@@ -100,15 +100,14 @@ async::task<http::response> payment_methods_page(
     data = with_navigation_tabs(std::move(data), tr, shops, "/payment-methods");
     std::optional<base::time_point> compared_at;
     for (const auto& provider : ctx.payments.all_providers()) {
-        const auto found = std::ranges::find(accounts, provider->name(), &seller_account::provider);
+        const auto found = std::ranges::find(accounts, provider->kind(), &seller_account::provider);
         const auto* account = found == accounts.end() ? nullptr : &*found;
         if (account != nullptr && account->compared_at)
             compared_at = std::max(compared_at.value_or(*account->compared_at), *account->compared_at);
-        data["providers"].push_back({{"name", tr.provider_label(provider->name())},
+        data["providers"].push_back({{"name", tr.provider_label(provider->kind())},
             {"state_label", account_status_label(tr, account)}, {"tone", account_status_tone(account)},
             {"is_there", account != nullptr}, {"is_first", accounts.empty() && data["providers"].empty()},
-            {"path", std::string(sales_path) + "/payment-methods/" + std::string(provider->name()) +
-                         "?seller=" + data["seller"].get<std::string>()}});
+            {"path", path_of_provider(provider->kind()) + "?seller=" + data["seller"].get<std::string>()}});
     }
     if (compared_at)
         data["compared"] = tr.time_ago(*compared_at);

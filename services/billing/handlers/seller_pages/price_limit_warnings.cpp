@@ -6,7 +6,7 @@
 
 namespace coursegate::billing {
 
-std::string format_payment_limits(const shop_translator& tr, std::string_view provider, currency currency)
+std::string format_payment_limits(const shop_translator& tr, provider_kind provider, currency currency)
 {
     const auto limits = payment_limits_of(provider, currency);
     if (!limits)

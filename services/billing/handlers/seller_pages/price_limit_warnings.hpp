@@ -13,7 +13,7 @@
 namespace coursegate::billing {
 
 // "YooKassa accepts amounts from 1 ₽ to 700,000 ₽."; empty if the provider has no limits in this currency.
-std::string format_payment_limits(const shop_translator& tr, std::string_view provider, currency currency);
+std::string format_payment_limits(const shop_translator& tr, provider_kind provider, currency currency);
 
 // A warning for each of the product's prices and each payment method that is on and does not take that price. With a
 // `code`: only for the prices that the code takes outside the limits.

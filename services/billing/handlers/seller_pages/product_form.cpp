@@ -372,7 +372,7 @@ async::task<http::response> render_product_form(const context& ctx, const visito
         data["saved"] = product_card_json(tr, *view.saved, view.parts, viewer);
         data["saved"]["product_id"] = base::to_string(product_id);
         data["saved"]["is_on_sale"] = view.saved->state == product_state::on_sale;
-        data["saved"]["may_renew"] = view.saved->term == term::month || view.saved->term == term::year;
+        data["saved"]["may_renew"] = is_renewable_term(view.saved->term);
         data["saved"]["unlock_description"] = unlock_mode_text(tr, view.saved->unlock_mode);
         for (const auto& m : view.saved->prices)
             data["saved"]["understood"].push_back(tr.money_text(m));

@@ -48,7 +48,7 @@ struct provider_form
     std::string_view caution{};
 };
 
-provider_form provider_form_of(std::string_view provider)
+provider_form provider_form_of(provider_kind provider)
 {
     static const choices tax_systems{{"1", msg("General tax system")}, {"2", msg("Simplified tax (income)")},
         {"3", msg("Simplified tax (income minus expenses)")}, {"4", msg("Imputed income tax")},
@@ -61,7 +61,8 @@ provider_form provider_form_of(std::string_view provider)
         {"self_employed", msg("I issue receipts in the “My Tax” app (self-employed)")},
         {"nobody", msg("Receipts are not required")}};
     const provider_setting issued{"receipts", msg("Who issues receipts"), receipts};
-    if (provider == "yookassa")
+    switch (provider) {
+    case provider_kind::yookassa:
         return {
             {{"shop_id", msg("Shop ID")},
                 {"tax_system", msg("Tax system"), tax_systems, false,
@@ -72,26 +73,34 @@ provider_form provider_form_of(std::string_view provider)
             msg("Find the shop ID and secret key in your YooKassa account under “Integration” → “API keys”."),
             msg("Enter this URL in your YooKassa account under “Integration” → “HTTP notifications” to "
                 "confirm payments instantly.")};
-    if (provider == "stripe")
+    case provider_kind::stripe:
         return {{issued}, msg("Secret key"),
             msg("For cards issued outside Russia. Find the key in your Stripe dashboard under “Developers” "
                 "→ “API keys”."),
             msg("Add this URL in your Stripe dashboard under “Developers” → “Webhooks”, with the events "
                 "checkout.session.*, refund.* and charge.dispute.*. Then enter the signing secret below."),
             msg("Webhook signing secret")};
-    if (provider == "crypto_pay")
+    case provider_kind::crypto_pay:
         return {{issued}, msg("App token"), msg("Get the token from @CryptoBot: Crypto Pay → Create App."),
             msg("Enter this URL in @CryptoBot under “Webhooks” for your app to confirm payments instantly."),
             {},
             msg("Russian law prohibits sellers in Russia from accepting cryptocurrency for goods and "
                 "services.")};
-    if (provider == "stars")
+    case provider_kind::stars:
         return {{issued}, {}, msg("Buyers pay in Telegram, and the Stars are credited to your bot."), {}};
-    if (provider == "transfer")
+    case provider_kind::transfer:
         return {{{"details", msg("Bank details"), {}, true}, issued}, {},
             msg("Buyers use these details to make a transfer. You confirm each payment when it arrives."),
             {}};
+    }
     return {};
+}
+
+provider_kind provider_in_path(const http::request& request)
+{
+    if (const auto found = base::find_enum<provider_kind>(request.path_parameters.at("provider")))
+        return *found;
+    throw site::not_found("Payment provider not found.");
 }
 
 // The form's fields as entered, to fill the form in again after an error.
@@ -103,7 +112,7 @@ struct account_fields
 };
 
 std::optional<seller_account> find_account_by_provider(
-    db::transaction& tx, const base::uuid& seller_id, const std::string& provider)
+    db::transaction& tx, const base::uuid& seller_id, provider_kind provider)
 {
     const auto all = list_provider_accounts(tx, seller_id);
     const auto found = std::ranges::find(all, provider, &seller_account::provider);
@@ -115,7 +124,7 @@ void add_test_mode_data(
     nlohmann::json& data, const seller_account& account, const std::vector<product>& products)
 {
     data["is_test"] = account.mode.is_test;
-    if (account.provider == "yookassa" && !is_self_employed({account}))
+    if (account.provider == provider_kind::yookassa && !is_self_employed({account}))
         data[account.mode.issues_receipts ? "issues_receipts" : "issues_no_receipts"] = true;
     for (const auto& product : products)
         if (account.mode.is_test && product.is_purchasable() && !product.is_free())
@@ -140,19 +149,21 @@ nlohmann::json affected_subscribers_json(
     return out;
 }
 
-nlohmann::json renewal_setting_json(const std::string& provider, const std::optional<seller_account>& account,
+nlohmann::json renewal_setting_json(provider_kind provider, const std::optional<seller_account>& account,
     const std::optional<account_fields>& submitted)
 {
-    const bool needs_approval = provider == "yookassa";
-    const bool is_renewal_enabled = account ? account->renewal == "on" : !needs_approval;
+    const bool needs_approval = provider == provider_kind::yookassa;
+    const bool is_renewal_enabled = account ? account->renewal == renewal_setting::on : !needs_approval;
     return {{"ticked", submitted ? submitted->offers_renewal : is_renewal_enabled},
-        {"needs_approval", needs_approval}, {"is_rejected", account && account->renewal == "rejected"}};
+        {"needs_approval", needs_approval},
+        {"is_rejected", account && account->renewal == renewal_setting::rejected}};
 }
 
-async::task<http::response> render_provider_form(const context& ctx, const visitor& viewer, std::string name,
-    std::optional<std::string> seller_param, std::optional<account_fields> submitted, site::form_error error)
+async::task<http::response> render_provider_form(const context& ctx, const visitor& viewer,
+    provider_kind kind, std::optional<std::string> seller_param, std::optional<account_fields> submitted,
+    site::form_error error)
 {
-    const auto* provider = ctx.payments.find_provider(name);
+    const auto* provider = ctx.payments.find_provider(kind);
     managed_shops shops;
     std::vector<product> products;
     nlohmann::json affected;
@@ -162,15 +173,14 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
         if (provider == nullptr || shops.empty())
             throw site::not_found("Payment provider not found.");
         products = list_seller_products(tx, shops.current().seller_id);
-        auto found = find_account_by_provider(tx, shops.current().seller_id, name);
+        auto found = find_account_by_provider(tx, shops.current().seller_id, kind);
         if (found && error.field == "subscriptions_affected")
             affected = affected_subscribers_json(tx, tr, viewer, *found);
         return found;
     });
-    const auto form = provider_form_of(name);
-    nlohmann::json data{{"provider_name", tr.provider_label(name)},
-        {"money_path", shops.shop_page_path("/payment-methods")},
-        {"action", std::string(sales_path) + "/payment-methods/" + name},
+    const auto form = provider_form_of(kind);
+    nlohmann::json data{{"provider_name", tr.provider_label(kind)},
+        {"money_path", shops.shop_page_path("/payment-methods")}, {"action", path_of_provider(kind)},
         {"seller", base::to_string(shops.current().seller_id)}, {"is_there", account.has_value()},
         {"is_enabled", account && account->is_enabled},
         {"last_error", account ? account->last_error : std::string()},
@@ -220,14 +230,14 @@ async::task<http::response> render_provider_form(const context& ctx, const visit
             : account
                 ? std::ranges::find(account->currencies, candidate_currency) != account->currencies.end()
                 : true;
-        if (const auto limits = format_payment_limits(tr, name, candidate_currency); !limits.empty())
+        if (const auto limits = format_payment_limits(tr, kind, candidate_currency); !limits.empty())
             data["limits"].push_back(limits);
         if (provider->supports_currency(candidate_currency))
             data["currencies"].push_back(
                 {{"in", key}, {"name", tr.currency_name(candidate_currency)}, {"ticked", is_checked}});
     }
-    if (provider_can_renew(name))
-        data["renewal"] = renewal_setting_json(name, account, submitted);
+    if (provider_can_renew(kind))
+        data["renewal"] = renewal_setting_json(kind, account, submitted);
     data["several"] = data["currencies"].size() > 1;
     co_return render_sales_page(ctx, viewer, "sales_provider", data);
 }
@@ -240,9 +250,9 @@ async::task<http::response> provider_settings_page(
     site::query_reader query(request);
     const auto seller = query.text("seller");
     query.reject_unread_fields();
-    const auto name = request.path_parameters.at("provider");
+    const auto kind = provider_in_path(request);
     const site::form_error no_error;
-    co_return co_await render_provider_form(ctx, viewer, name, seller, std::nullopt, no_error);
+    co_return co_await render_provider_form(ctx, viewer, kind, seller, std::nullopt, no_error);
 }
 
 // Tests the account at the provider, and saves the account if it works. A resent form tests and saves again. Saving
@@ -250,17 +260,17 @@ async::task<http::response> provider_settings_page(
 async::task<http::response> save_provider_form(
     const context& ctx, http::request& request, const visitor& viewer)
 {
-    const auto name = request.path_parameters.at("provider");
+    const auto kind = provider_in_path(request);
     auto form = site::submitted_form(request);
     const auto seller = form.text("seller");
     account_fields form_values;
     account_input params;
-    params.provider = name;
-    for (const auto& s : provider_form_of(name).settings)
+    params.provider = kind;
+    for (const auto& s : provider_form_of(kind).settings)
         params.settings[std::string(s.name)] = form_values.settings[std::string(s.name)] =
             form.text(std::string(s.name).c_str());
     params.secret = base::secret(std::string(base::trimmed(form.text_or("secret", ""))));
-    if (!provider_form_of(name).webhook_secret.empty())
+    if (!provider_form_of(kind).webhook_secret.empty())
         params.webhook_secret = base::secret(std::string(base::trimmed(form.text_or("webhook_secret", ""))));
     params.offers_renewal = form_values.offers_renewal = form.text_or("offers_renewal", "") == "on";
     params.subscriptions_affected = site::validate_number(
@@ -274,8 +284,8 @@ async::task<http::response> save_provider_form(
     auto work = [&]() -> async::task<void> {
         params.is_enabled = co_await ctx.db.snapshot([&](db::transaction& tx) {
             params.seller_id = load_managed_shops(tx, viewer, seller).current().seller_id;
-            const auto existing = find_account_by_provider(tx, params.seller_id, name);
-            return existing ? existing->is_enabled : provider_form_of(name).caution.empty();
+            const auto existing = find_account_by_provider(tx, params.seller_id, kind);
+            return existing ? existing->is_enabled : provider_form_of(kind).caution.empty();
         });
         bool is_provider_down = false;
         try {
@@ -290,9 +300,8 @@ async::task<http::response> save_provider_form(
     };
     const auto error = co_await site::catch_form_error(ctx.pages, viewer, work());
     if (!error.empty())
-        co_return co_await render_provider_form(ctx, viewer, name, seller, form_values, error);
-    co_return http::response::redirect(
-        std::string(sales_path) + "/payment-methods/" + name + "?seller=" + seller);
+        co_return co_await render_provider_form(ctx, viewer, kind, seller, form_values, error);
+    co_return http::response::redirect(path_of_provider(kind) + "?seller=" + seller);
 }
 
 // Switches the account on or off. Idempotent.
@@ -308,7 +317,7 @@ async::task<http::response> handle_toggle_provider(
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, viewer, seller);
         for (const auto& a : list_provider_accounts(tx, shops.current().seller_id))
-            if (a.provider == name)
+            if (base::name_of(a.provider) == name)
                 set_account_enabled(tx, by, a.account_id, is_enabled);
         return shops.shop_page_path("/payment-methods");
     });

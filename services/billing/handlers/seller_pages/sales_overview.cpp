@@ -39,7 +39,7 @@ struct overview
     std::vector<discrepancy> discrepancies;
     std::vector<ledger_imbalance> imbalances;
     std::vector<sold_course> courses_left; // courses without a seller
-    std::string notification_frequency;
+    billing::notification_frequency notification_frequency{};
     std::vector<pending_refund_request> requests;
     bool has_terms = false;
     bool needs_seller_terms = false;
@@ -185,7 +185,7 @@ struct overview_presenter : shop_translator
                              : msg("{provider} rejected your API keys"),
                         {{"provider", provider_label(account.provider)}}),
                     "",
-                    std::string(sales_path) + "/payment-methods/" + account.provider +
+                    path_of_provider(account.provider) +
                         "?seller=" + base::to_string(figures.shops.current().seller_id),
                     msg("Update keys"));
         if (!figures.discrepancies.empty())
@@ -241,8 +241,8 @@ async::task<http::response> render_overview(const context& ctx, const visitor& v
     for (const auto& c : figures.courses_left)
         data["courses"].push_back({{"course_id", c.course_id}, {"course_title", c.title}});
     data["has_courses"] = !figures.courses_left.empty();
-    for (const auto* frequency : {"each", "daily", "none"})
-        data["notifies_" + std::string(frequency)] = figures.notification_frequency == frequency;
+    for (const auto& [frequency, name] : base::enumerators<notification_frequency>)
+        data["notifies_" + std::string(name)] = figures.notification_frequency == frequency;
     data["period_start"] = site::format_iso_date(period.bounds.front(), presenter.seen_by);
     data["today"] = site::format_iso_date(base::now(), presenter.seen_by);
     co_return render_sales_page(ctx, viewer, "sales", data);

@@ -151,7 +151,7 @@ nlohmann::json sales_report_json(
         out["providers"].push_back(
             {{"name", tr.provider_label(provider.provider)}, {"total", presenter.amount(provider.arrived)},
                 {"path", presenter.ledger_path("provider", period.bounds.front()) +
-                             "&provider=" + provider.provider}});
+                             "&provider=" + std::string(base::name_of(provider.provider))}});
     return out;
 }
 

@@ -4,6 +4,7 @@
 #include "handlers/seller_pages/page_helpers.hpp"
 #include "storage/sellers/sale_notifications.hpp"
 
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/report_period.hpp"
 #include "coursegate/site/validation.hpp"
@@ -70,7 +71,7 @@ async::task<http::response> handle_create_shop(
     const std::function<void(db::transaction&)> change = [&](db::transaction& tx) {
         const auto created = add_seller(tx, by, site::rights_of(viewer), params);
         if (!viewer.user_id.is_nil())
-            set_notification_frequency(tx, created.seller_id, viewer.user_id, "each");
+            set_notification_frequency(tx, created.seller_id, viewer.user_id, notification_frequency::each);
     };
     const auto error =
         co_await site::catch_form_error(ctx.pages, viewer, apply_change_once(ctx, call, change));
@@ -110,7 +111,8 @@ async::task<http::response> save_order_notification_form(
     form.reject_unread_fields();
     const auto path = co_await ctx.db.transact([&](db::transaction& tx) {
         const auto shops = load_managed_shops(tx, viewer, seller_param);
-        set_notification_frequency(tx, shops.current().seller_id, viewer.user_id, frequency);
+        set_notification_frequency(tx, shops.current().seller_id, viewer.user_id,
+            site::validate_choice<notification_frequency>(frequency, "notifications"));
         return shops.shop_page_path("");
     });
     co_return http::response::redirect(path);

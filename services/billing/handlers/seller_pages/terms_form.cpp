@@ -21,7 +21,8 @@ struct terms_fields
     {
         std::string days, percent;
     };
-    seller_terms texts; // without its refund schedule
+    std::optional<business_type> kind;
+    seller_terms texts; // without its kind and its refund schedule
     std::array<refund_tier, 3> scale;
 };
 
@@ -43,6 +44,9 @@ seller_terms parse_terms_fields(const terms_fields& form_values)
             out.refund_tier_days.push_back(parse_refund_tier_value(days, 365));
             out.refund_tier_percents.push_back(parse_refund_tier_value(percent, 100));
         }
+    if (!form_values.kind)
+        throw validation_error("kind", texts::msg("Select your business type."));
+    out.kind = *form_values.kind;
     return out;
 }
 
@@ -60,6 +64,7 @@ async::task<http::response> render_terms_form(const context& ctx, const visitor&
         co_return http::response::redirect(std::string(sales_path));
     auto form_values = submitted.value_or(terms_fields{});
     if (!submitted && saved) {
+        form_values.kind = saved->kind;
         form_values.texts = *saved;
         for (std::size_t i = 0; i < saved->refund_tier_days.size(); ++i)
             form_values.scale.at(i) = {
@@ -72,9 +77,9 @@ async::task<http::response> render_terms_form(const context& ctx, const visitor&
         {"privacy", entered_texts.privacy}, {"overview", shops.shop_page_path("")},
         {"seller", base::to_string(shops.current().seller_id)},
         {"public_path", saved ? path_of_shop(shops.current().seller_id) + "/terms" : std::string()}};
-    for (const auto* kind : {"self_employed", "sole_proprietor", "company", "person"})
-        data["kinds"].push_back({{"value", kind}, {"text", business_type_label(tr, kind)},
-            {"chosen", entered_texts.kind == kind}});
+    for (const auto& [kind, name] : base::enumerators<business_type>)
+        data["kinds"].push_back(
+            {{"value", name}, {"text", business_type_label(tr, kind)}, {"chosen", form_values.kind == kind}});
     for (std::size_t i = 0; i < form_values.scale.size(); ++i)
         data["steps"].push_back({{"line", i + 1}, {"days", form_values.scale[i].days},
             {"percent", form_values.scale[i].percent}});
@@ -99,7 +104,8 @@ async::task<http::response> save_terms_form(const context& ctx, http::request& r
     auto form = site::submitted_form(request, site::form::signed_in_limits);
     const auto seller_param = form.text("seller");
     terms_fields form_values;
-    form_values.texts = {form.text_or("kind", ""), form.text("legal_name"), form.text("tax_number"),
+    form_values.kind = base::find_enum<business_type>(form.text_or("kind", ""));
+    form_values.texts = {business_type{}, form.text("legal_name"), form.text("tax_number"),
         form.text("offer"), form.text_or("refunds", ""), form.text("privacy")};
     for (std::size_t i = 0; i < form_values.scale.size(); ++i) {
         const auto line = std::to_string(i + 1);

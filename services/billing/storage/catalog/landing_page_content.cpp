@@ -129,7 +129,7 @@ void save_landing_texts(db::transaction& tx, const base::uuid& product_id, const
 }
 
 void save_product_image(
-    db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view jpeg)
+    db::transaction& tx, const base::uuid& product_id, picture_kind kind, std::string_view jpeg)
 {
     if (jpeg.empty()) {
         tx.exec(delete_image, product_id, kind);
@@ -137,7 +137,7 @@ void save_product_image(
     }
     const auto stored = db::get<std::int64_t>(tx.exec(sum_images, product_id, kind)[0], "bytes");
     if (stored + std::ssize(jpeg) > max_image_bytes)
-        throw site::limit_reached(kind,
+        throw site::limit_reached(std::string(base::name_of(kind)),
             {std::string(msg(
                  "You can store up to {max} MB of images. Remove images from products you no longer sell.")),
                 {{"max", std::to_string(max_image_bytes / 1'000'000)}}});

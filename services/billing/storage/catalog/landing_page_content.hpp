@@ -4,6 +4,7 @@
 // frame.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -60,10 +61,13 @@ landing_content load_landing_content(db::transaction& tx, const base::uuid& prod
 // Throws `request_error` naming "trailer", "teacher", "teacher_bio" or "questions".
 void save_landing_texts(db::transaction& tx, const base::uuid& product_id, const landing_texts& params);
 
-// `kind`: "cover" or "face". `jpeg` is stored as it is, so it must come from site::reencode_image; an empty `jpeg`
-// removes the image. Throws `request_error` naming `kind`.
+// Column: billing.product_pictures.kind.
+BOOST_DEFINE_ENUM_CLASS(picture_kind, cover, face)
+
+// `jpeg` is stored as it is, so it must come from site::reencode_image; an empty `jpeg` removes the image.
+// Throws `request_error` naming `kind`.
 void save_product_image(
-    db::transaction& tx, const base::uuid& product_id, const std::string& kind, std::string_view jpeg);
+    db::transaction& tx, const base::uuid& product_id, picture_kind kind, std::string_view jpeg);
 std::optional<std::string> find_product_image(
     db::transaction& tx, const base::uuid& product_id, const base::uuid& image_id);
 

@@ -200,7 +200,7 @@ quote quote_custom_amount(db::transaction& tx, const order_input& input, const p
     const auto options = list_payment_methods(tx, offer.seller_id, input.user_id, amount);
     quote out{std::nullopt, amount, amount};
     if (amount.parts <= 0 || amount.parts > max_custom_amount(amount.currency).parts ||
-        std::ranges::count(options, input.payment_method) == 0)
+        !input.payment_method || std::ranges::count(options, *input.payment_method) == 0)
         out.refusal = order_error::no_such_price;
     else if (!normalize_promo_code(input.code).empty())
         out.refusal = order_error::code_not_applicable;
@@ -273,11 +273,11 @@ std::optional<order_error> apply_renewal_terms(
     db::transaction& tx, const order_input& input, product_offer& offer, const quote& price)
 {
     auto terms = nlohmann::json::parse(offer.terms);
-    if (!can_renew(input.payment_method, terms.value("term", ""), price.full_price, price.total) ||
-        std::ranges::count(list_renewing_providers(tx, offer.seller_id), input.payment_method) == 0)
+    const auto length = base::find_enum<term>(terms.value("term", "")).value();
+    if (!input.payment_method || !can_renew(*input.payment_method, length, price.full_price, price.total) ||
+        std::ranges::count(list_renewing_providers(tx, offer.seller_id), *input.payment_method) == 0)
         return order_error::cannot_renew;
-    if (std::ranges::count(
-            input.shown_renewal_terms, renewal_terms_key(terms.value("term", ""), price.full_price)) == 0)
+    if (std::ranges::count(input.shown_renewal_terms, renewal_terms_key(length, price.full_price)) == 0)
         return order_error::terms_changed;
     if (price.total.currency == currency::stars) {
         terms.update({{"term", "days"}, {"days", star_period.count()}});
@@ -327,9 +327,9 @@ bool create_order(db::transaction& tx, const order_input& input, const product_o
 
 } // namespace
 
-std::string renewal_terms_key(std::string_view term, const money& price)
+std::string renewal_terms_key(billing::term term, const money& price)
 {
-    return std::string(term) + " " + std::string(to_string(price.currency)) + " " +
+    return std::string(base::name_of(term)) + " " + std::string(to_string(price.currency)) + " " +
            std::to_string(price.parts);
 }
 
@@ -370,8 +370,8 @@ placed_order place_order(db::transaction& tx, const order_input& input)
     if (!create_order(tx, input, offer, price))
         return {order_error::another_order};
 
-    if (is_within_limits(input.payment_method, price.total))
-        create_first_payment(tx, input.order_id, input.payment_method);
+    if (input.payment_method && is_within_limits(*input.payment_method, price.total))
+        create_first_payment(tx, input.order_id, *input.payment_method);
     const auto placed = tx.exec(select_placed_order, input.order_id);
     return {std::nullopt, read_order(placed[0]), db::get_optional<base::uuid>(placed[0], "first_payment_id")};
 }

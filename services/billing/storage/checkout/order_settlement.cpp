@@ -235,7 +235,7 @@ void mark_order_paid(db::transaction& tx, const base::uuid& order_id, const even
     if (const auto [from, to] = transition_for(order_trigger::timed_out);
         db::get<bool>(row, "has_open_order"))
         release_promo_uses(tx, read_order_ids(tx.exec(expire_redundant_orders, order_id, from, to)));
-    post_to_ledger(tx, {order_id, order.seller_id}, "", revenue_entries(order_id, order.total));
+    post_to_ledger(tx, {order_id, order.seller_id}, std::nullopt, revenue_entries(order_id, order.total));
 
     const auto courses = db::get<std::vector<std::int64_t>>(row, "courses");
     std::vector<events::envelope> envelopes;

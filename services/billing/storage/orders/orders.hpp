@@ -8,7 +8,9 @@
 
 #include "domain/money.hpp"
 #include "domain/promo_code_pricing.hpp"
+#include "domain/provider_kind.hpp"
 #include "domain/state_machines.hpp"
+#include "domain/term.hpp"
 #include "domain/unlock_mode.hpp"
 
 #include "coursegate/base/clock.hpp"
@@ -34,7 +36,7 @@ struct order
     base::uuid user_id{};
     std::string email;
     std::string title;
-    std::string term; // as the product had it: "month"
+    billing::term term = billing::term::forever; // as the product had it
     money full_price;
     money total;
     std::string code; // the promo code; empty: none
@@ -101,9 +103,9 @@ struct order_input
     std::string code{}; // as entered; empty: none
     // The price that the page showed; any other price is rejected. For a custom amount: what the buyer has named.
     std::optional<money> expected{};
-    std::string payment_method{}; // the payment method ("yookassa"); empty: the buyer chooses later
-    int quantity = 1;             // items; `expected` is the price of all of them
-    std::string tracking_tag{};   // as site::normalize_source_tag() returns it
+    std::optional<provider_kind> payment_method{}; // nothing: the buyer chooses later
+    int quantity = 1;                              // items; `expected` is the price of all of them
+    std::string tracking_tag{};                    // as site::normalize_source_tag() returns it
     bool is_offer =
         false; // a waitlist offer: takes the seats reserved for the waitlist, and stays open even if free
     std::optional<std::string> network{}; // as buyer_network() returns it
@@ -115,7 +117,7 @@ struct order_input
 };
 
 // "month RUB 150000"
-std::string renewal_terms_key(std::string_view term, const money& price);
+std::string renewal_terms_key(billing::term term, const money& price);
 
 struct placed_order
 {

@@ -282,7 +282,7 @@ void credit_untracked_payment(
         return;
     const auto a = tx.exec(select_account, untracked.account_id)[0];
     post_to_ledger(tx, {untracked.order_id, db::get<base::uuid>(a, "seller_id")},
-        db::get<std::string>(a, "provider"), payment_entries(id, untracked.amount));
+        db::get<provider_kind>(a, "provider"), payment_entries(id, untracked.amount));
     add_saved_method(tx, id, untracked.saved_method);
     if (untracked.refund_reason)
         refund_surplus_and_notify(tx, load_order_for_update(tx, untracked.order_id),

@@ -96,7 +96,8 @@ void handle_unknown_payment(
     const auto payment_id = payment_id_from_reference(reported.reference);
     if (!order_id)
         return;
-    if (account.provider == "stars" && payment_id) // the bot's event about this charge is still on its way
+    if (account.provider == provider_kind::stars &&
+        payment_id) // the bot's event about this charge is still on its way
         record_star_charge(tx, {*payment_id, reported.provider_object_id}, {});
     else if (!restore_renewal_payment(tx, account, *order_id, reported) &&
              !tx.exec(select_known_orders, *order_id, account.seller_id).empty())
@@ -165,7 +166,7 @@ void finish_reconciliation(
             tx, {discrepancy_kind::not_paid, id, db::get<std::string>(row, "provider_object_id"),
                     db::get<base::uuid>(row, "payment_id"), db::get<base::uuid>(row, "order_id"),
                     read_money(row, "amount", "currency"), {}});
-    if (due.account.provider == "stars")
+    if (due.account.provider == provider_kind::stars)
         record_unknown_star_charges(tx, due.account);
     tx.exec(update_reconciled, id);
 }

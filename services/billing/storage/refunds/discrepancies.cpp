@@ -141,7 +141,7 @@ void resolve_discrepancy(
     tx.exec(update_settled, discrepancy_id, by.name(), action);
     apply_resolution(tx, by, found[0], mismatch, action);
     const auto target = mismatch.order_number ? "order/" + std::to_string(*mismatch.order_number)
-                                              : "account/" + mismatch.provider;
+                                              : "account/" + std::string(base::name_of(mismatch.provider));
     site::write_audit(tx, service, by, "discrepancy.resolve",
         seller_audit_target(tx, db::get<base::uuid>(found[0], "seller_id"), target), nullptr,
         {{"kind", base::name_of(mismatch.kind)}, {"remedy", base::name_of(action)},

@@ -42,7 +42,7 @@ struct discrepancy
 {
     base::uuid discrepancy_id{};
     discrepancy_kind kind = discrepancy_kind::amount_mismatch;
-    std::string provider;
+    provider_kind provider{};
     std::string provider_object_id;       // the provider's id
     std::optional<base::uuid> order_id{}; // ours
     std::optional<std::int64_t> order_number{};

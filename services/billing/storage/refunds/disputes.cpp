@@ -85,7 +85,7 @@ bool apply_dispute_outcome(db::transaction& tx, const order& order, const pqxx::
     if (tx.exec(update_dispute, disputed.dispute_id, from, to).empty())
         return false;
     if (outcome == dispute_outcome::lost) {
-        post_to_ledger(tx, {order.order_id, order.seller_id}, db::get<std::string>(row, "provider"),
+        post_to_ledger(tx, {order.order_id, order.seller_id}, db::get<provider_kind>(row, "provider"),
             chargeback_entries(disputed.dispute_id, disputed.amount));
         if (order.state == order_state::paid)
             revoke_order_access(tx, order.order_id, cause);

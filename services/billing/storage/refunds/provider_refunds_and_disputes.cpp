@@ -70,7 +70,7 @@ struct external_refund
 {
     billing::order order;
     base::uuid payment_id{};
-    std::string provider;
+    provider_kind provider{};
     std::string provider_object_id;
     std::int64_t parts = 0;
     std::int64_t left = 0; // of the payment, after all refunds that we know
@@ -202,7 +202,7 @@ bool record_external_refund(db::transaction& tx, const base::uuid& account_id,
                     found.payment_id, found.order.order_id, found.order.total, reported.amount});
         return true;
     }
-    found.provider = db::get<std::string>(row, "provider");
+    found.provider = db::get<provider_kind>(row, "provider");
     found.provider_object_id = reported.provider_object_id;
     found.parts = reported.amount->parts;
     found.left = db::get<std::int64_t>(row, "left_of_it");

@@ -93,7 +93,7 @@ refund read_refund(const pqxx::row& row)
 struct payment_balance
 {
     base::uuid payment_id{};
-    std::string provider;
+    provider_kind provider{};
     std::int64_t parts = 0;
 };
 
@@ -103,7 +103,8 @@ std::vector<payment_balance> refundable_balances(
     std::vector<payment_balance> out;
     for (const auto& r : tx.exec(select_refundable_balances, order_id, to_string(currency)))
         if (const auto parts = db::get<std::int64_t>(r, "left_of_it"); parts > 0)
-            out.push_back({db::get<base::uuid>(r, "payment_id"), db::get<std::string>(r, "provider"), parts});
+            out.push_back(
+                {db::get<base::uuid>(r, "payment_id"), db::get<provider_kind>(r, "provider"), parts});
     return out;
 }
 
@@ -118,7 +119,7 @@ std::int64_t total_balance(const std::vector<payment_balance>& all)
 struct created_refund
 {
     base::uuid refund_id{};
-    std::string provider;
+    provider_kind provider{};
     money amount;
 };
 
@@ -278,7 +279,7 @@ void mark_never_arrived(db::transaction& tx, const site::actor& by, const base::
 {
     const auto locked = lock_stuck_refund(tx, refund_id);
     const auto& amount = locked.refund.amount;
-    if (locked.refund.provider != "transfer") // a provider has confirmed every other payment
+    if (locked.refund.provider != provider_kind::transfer) // a provider has confirmed every other payment
         throw site::not_found("Refund not found.", "id");
     close_stuck_refund(tx, by, locked, never_arrived);
     site::write_audit(tx, service, by, "payment.reverse",

@@ -29,13 +29,14 @@ struct refund
 {
     base::uuid refund_id{};
     base::uuid payment_id{};
-    std::string provider;
+    provider_kind provider{};
     money amount;
     refund_state state = refund_state::decided;
     bool is_automatic = false; // an automatic refund; `reason` is then a translatable text
     bool is_external = false;  // in the provider's dashboard; `reason` is empty
     std::string reason;
-    std::string detail; // the provider's reason for refusing; "by_hand"; or staff's proof of the transfer
+    std::string
+        detail; // the provider's reason for refusing; manual_refund_detail; or staff's proof of the transfer
     base::time_point decided_at{};
     std::optional<base::time_point> returned_at{};
 };

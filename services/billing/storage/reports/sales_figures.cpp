@@ -4,6 +4,9 @@
 
 namespace coursegate::billing {
 
+// The list to which a row of select_sales_figures belongs.
+BOOST_DEFINE_ENUM_CLASS(figure_list, bar, product, source, all)
+
 BOOST_DESCRIBE_STRUCT(order_source, (), (title, note, path, event_starts_at))
 BOOST_DESCRIBE_STRUCT(sales_totals, (), (orders, refunded_orders, free_registrations, revenue))
 BOOST_DESCRIBE_STRUCT(recent_sales, (), (today, has_sold))
@@ -54,7 +57,7 @@ constexpr db::statement select_views_and_unpaid{"billing.select_views_and_unpaid
       or exists (select from billing.prices r where r.product_id = p.product_id and r.currency = $2 and r.amount > 0)))"};
 
 constexpr db::statement select_providers_used{"billing.select_providers_used", R"(
-    select coalesce(provider, '') as provider, sum(amount)::bigint as arrived from billing.ledger
+    select provider, sum(amount)::bigint as arrived from billing.ledger
     where seller_id = $1 and currency = $2 and account = 'provider' and at >= $3 and at < $4
     group by 1 order by 2 desc, 1)"};
 
@@ -92,24 +95,28 @@ sales_figures load_sales_figures(db::transaction& tx, const base::uuid& seller_i
     for (const auto& row : tx.exec(select_sales_figures, seller_id, currency_code, from, to,
              db::timestamp_array({bounds.begin(), bounds.end()})))
     {
-        const auto list = db::get<std::string>(row, "list");
         const auto totals = db::read<sales_totals>(row);
-        if (list == "bar")
+        switch (db::get<figure_list>(row, "list")) {
+        case figure_list::bar:
             out.revenue_by_bar.at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1)) =
                 totals.revenue;
-        else if (list == "product")
+            break;
+        case figure_list::product:
             out.products.push_back(
                 {db::get<base::uuid>(row, "product_id"), db::get<std::string>(row, "title"), totals});
-        else if (list == "source")
+            break;
+        case figure_list::source:
             out.sources.push_back({db::read<order_source>(row), totals});
-        else
+            break;
+        case figure_list::all:
             out.totals = totals;
+        }
     }
     const auto funnel = tx.exec(select_views_and_unpaid, seller_id, currency_code, from, to);
     out.unpaid_orders = db::get<int>(funnel[0], "unpaid");
     out.views = db::get<int>(funnel[0], "views");
     for (const auto& r : tx.exec(select_providers_used, seller_id, currency_code, from, to))
-        out.providers.push_back({db::get<std::string>(r, "provider"), db::get<std::int64_t>(r, "arrived")});
+        out.providers.push_back({db::get<provider_kind>(r, "provider"), db::get<std::int64_t>(r, "arrived")});
     return out;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/money.hpp"
+#include "domain/provider_kind.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
@@ -53,7 +54,7 @@ struct sales_figures
     };
     struct provider_sales
     {
-        std::string provider;
+        provider_kind provider{};
         std::int64_t arrived = 0; // from the ledger, net of fees and refunds
     };
     sales_totals totals;

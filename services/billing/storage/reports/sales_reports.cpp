@@ -13,7 +13,7 @@ BOOST_DESCRIBE_STRUCT(ledger_entry_view, (),
 namespace {
 
 constexpr db::statement select_entries{"billing.select_entries", R"(
-    select l.entry_id, l.transaction_key, l.account, coalesce(l.provider, '') as provider, l.currency, l.amount,
+    select l.entry_id, l.transaction_key, l.account, l.provider, l.currency, l.amount,
       l.order_id, o.number, o.title, o.email, l.at, o.tracking_tag, o.is_test,
       case when l.transaction_key not like 'refund/%' or abs(l.amount) = o.total then o.quantity
         else (select r.unit_count from billing.refunds r where r.refund_id = split_part(l.transaction_key, '/', 2)::uuid) end as quantity

@@ -1,7 +1,9 @@
 // The ledger entries behind the figures of sales_figures.hpp, and their sums.
 #pragma once
 
+#include "domain/ledger_entries.hpp"
 #include "domain/money.hpp"
+#include "domain/provider_kind.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
@@ -17,8 +19,8 @@ namespace coursegate::billing {
 struct entry_filter
 {
     base::uuid seller_id{};
-    std::string account{};  // domain/ledger_entries.hpp; empty: all
-    std::string provider{}; // of the account "provider"; empty: all
+    std::string account{};  // a ledger_account as the URL has it; empty: all
+    std::string provider{}; // a provider_kind, likewise
     std::optional<billing::currency> currency{};
     std::optional<base::uuid> product_id{};
     std::optional<base::uuid> order_id{};
@@ -31,9 +33,9 @@ struct ledger_entry_view
 {
     std::int64_t entry_id = 0;
     std::string transaction_key; // "payment/<id>/received"
-    std::string account;
-    std::string provider; // empty except for the account "provider"
-    money amount;         // with the ledger's sign: below 0, money leaves the account
+    ledger_account account{};
+    std::optional<provider_kind> provider{}; // of the account `provider` only
+    money amount;                            // with the ledger's sign: below 0, money leaves the account
     base::uuid order_id{};
     std::int64_t order_number = 0;
     std::string title;

@@ -64,9 +64,9 @@ constexpr db::statement select_course_of_seller{"billing.select_course_of_seller
 
 // Binds the encrypted secret to values that never change. If two saves run at once, each can then decrypt
 // what the other has encrypted.
-std::string secret_row_key(const base::uuid& seller_id, const std::string& provider)
+std::string secret_row_key(const base::uuid& seller_id, provider_kind provider)
 {
-    return base::to_string(seller_id) + "/" + provider;
+    return base::to_string(seller_id) + "/" + std::string(base::name_of(provider));
 }
 
 base::encryption_context encryption_context(const char* column, const std::string& row)
@@ -88,10 +88,9 @@ base::secret decrypt_secret(
     return {};
 }
 
-std::string account_audit_target(
-    db::transaction& tx, const base::uuid& seller_id, const std::string& provider)
+std::string account_audit_target(db::transaction& tx, const base::uuid& seller_id, provider_kind provider)
 {
-    return seller_audit_target(tx, seller_id, "account/" + provider);
+    return seller_audit_target(tx, seller_id, "account/" + std::string(base::name_of(provider)));
 }
 
 } // namespace
@@ -124,8 +123,8 @@ std::vector<seller_account> list_provider_accounts(db::transaction& tx, const ba
             account.currencies.push_back(parse_currency(code).value());
         account.has_secret = !row["secret_ciphertext"].is_null();
         account.has_webhook_secret = !row["webhook_secret_ciphertext"].is_null();
-        account.webhook_path =
-            "/billing/webhooks/" + account.provider + "/" + db::get<std::string>(row, "webhook_token");
+        account.webhook_path = "/billing/webhooks/" + std::string(base::name_of(account.provider)) + "/" +
+                               db::get<std::string>(row, "webhook_token");
         account.compared_at = db::get_optional<base::time_point>(row, "reconciled_until");
         out.push_back(std::move(account));
     }
@@ -179,7 +178,8 @@ void save_provider_account(
         account.settings.dump(), currencies, verified.payment_window.count(),
         sealed("secret_ciphertext", account.secret), account.webhook_token,
         sealed("webhook_secret_ciphertext", account.webhook_secret), account.mode.is_test,
-        account.mode.issues_receipts, std::string(verified.offers_renewal ? "on" : "off"), is_secret_changed);
+        account.mode.issues_receipts, verified.offers_renewal ? renewal_setting::on : renewal_setting::off,
+        is_secret_changed);
     if (is_secret_changed || (!stored.empty() && !db::get<std::string>(stored[0], "last_error").empty()))
         tx.exec(resume_polls, account.account_id);
     site::write_audit(tx, service, by, "payment_account.save",
@@ -195,7 +195,7 @@ void set_account_enabled(
     if (found.empty())
         throw site::not_found("Payment account not found.", "id");
     const auto target = account_audit_target(
-        tx, db::get<base::uuid>(found[0], "seller_id"), db::get<std::string>(found[0], "provider"));
+        tx, db::get<base::uuid>(found[0], "seller_id"), db::get<provider_kind>(found[0], "provider"));
     site::write_audit(
         tx, service, by, "payment_account.switch", target, nullptr, {{"is_enabled", is_enabled}});
 }

@@ -29,7 +29,7 @@ namespace coursegate::billing {
 struct account_input
 {
     base::uuid seller_id{};
-    std::string provider;
+    provider_kind provider{};
     nlohmann::json settings = nlohmann::json::object();
     base::secret secret{};              // empty: keep the stored secret
     base::secret webhook_secret{};      // the same
@@ -39,16 +39,20 @@ struct account_input
     std::int64_t subscriptions_affected = 0; // how many the seller accepts that these keys cannot charge
 };
 
+// Whether the seller offers automatic renewal. `rejected`: the provider does not allow it.
+// Column: billing.provider_accounts.renewal.
+BOOST_DEFINE_ENUM_CLASS(renewal_setting, off, on, rejected)
+
 struct seller_account
 {
     base::uuid account_id{};
-    std::string provider;
+    provider_kind provider{};
     nlohmann::json settings;
     std::vector<currency> currencies;
     bool has_secret = false;
     bool has_webhook_secret = false;
     bool is_enabled = true;
-    std::string renewal;      // "on", "off", or "rejected" by the provider
+    renewal_setting renewal = renewal_setting::off;
     std::string webhook_path; // relative to the site's URL; the seller enters it at the provider
     std::string last_error;   // the provider's error; empty: none
     std::optional<base::time_point> checked_at{};  // when the account last passed the test

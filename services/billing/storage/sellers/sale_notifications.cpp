@@ -74,18 +74,17 @@ std::string format_total(const pqxx::row& row)
 
 } // namespace
 
-std::string load_notification_frequency(
+notification_frequency load_notification_frequency(
     db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id)
 {
-    const auto found = tx.exec(select_frequency, seller_id, user_id);
-    return found.empty() ? std::string("none") : db::get<std::string>(found[0], "frequency");
+    return db::get_first<notification_frequency>(tx.exec(select_frequency, seller_id, user_id), "frequency")
+        .value_or(notification_frequency::none);
 }
 
-void set_notification_frequency(
-    db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id, const std::string& frequency)
+void set_notification_frequency(db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id,
+    notification_frequency frequency)
 {
-    site::validate_one_of(frequency, "notifications", {"each", "daily", "none"});
-    if (frequency == "none")
+    if (frequency == notification_frequency::none)
         tx.exec(delete_frequency, seller_id, user_id);
     else
         tx.exec(upsert_frequency, seller_id, user_id, frequency);

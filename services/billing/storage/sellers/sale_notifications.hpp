@@ -1,6 +1,7 @@
 // billing.sale_notification_settings: which of a seller's staff are notified of paid orders, and how often.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/envelope.hpp"
@@ -9,14 +10,14 @@
 
 namespace coursegate::billing {
 
-// "each", "daily" or "none".
-std::string load_notification_frequency(
-    db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id);
-// Throws `request_error` naming "notifications".
-void set_notification_frequency(db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id,
-    const std::string& frequency);
+BOOST_DEFINE_ENUM_CLASS(notification_frequency, each, daily, none) // `none` is stored as no row
 
-// Notifies the staff who chose "each" of a paid order, if they still run the shop. Idempotent: nobody is
+notification_frequency load_notification_frequency(
+    db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id);
+void set_notification_frequency(db::transaction& tx, const base::uuid& seller_id, const base::uuid& user_id,
+    notification_frequency frequency);
+
+// Notifies the staff who chose `each` of a paid order, if they still run the shop. Idempotent: nobody is
 // notified twice. A free order waits for the digest.
 void notify_staff_of_order(db::transaction& tx, const base::uuid& order_id, const events::cause& cause);
 

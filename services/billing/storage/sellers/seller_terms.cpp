@@ -55,15 +55,12 @@ void validate_refund_schedule(const seller_terms& terms)
 
 seller_terms validate_terms(seller_terms terms)
 {
-    if (terms.kind != "company" && terms.kind != "sole_proprietor" && terms.kind != "self_employed" &&
-        terms.kind != "person")
-        throw validation_error("kind", msg("Select your business type."));
     terms.legal_name = validate_form_line(terms.legal_name, "legal_name", 200);
     if (terms.legal_name.empty())
         throw validation_error("legal_name", msg("Enter your legal name."));
     terms.tax_number = validate_form_line(terms.tax_number, "tax_number", 30);
     const auto digits = std::ranges::count_if(terms.tax_number, [](char c) { return c >= '0' && c <= '9'; });
-    if (digits < 5 && !(terms.kind == "person" && terms.tax_number.empty()))
+    if (digits < 5 && !(terms.kind == business_type::person && terms.tax_number.empty()))
         throw validation_error("tax_number", msg("Enter your tax ID."));
     terms.offer = validate_markdown(terms.offer, "offer", max_document_length);
     if (terms.offer.empty())
@@ -107,7 +104,8 @@ void save_seller_terms(
     sync_listings(tx); // some may have waited for the terms
     site::write_audit(tx, "billing", by, "seller.change", seller_audit_target(tx, seller_id, "seller"),
         nullptr,
-        {{"kind", terms.kind}, {"legal_name", terms.legal_name}, {"refund_tier_days", terms.refund_tier_days},
+        {{"kind", base::name_of(terms.kind)}, {"legal_name", terms.legal_name},
+            {"refund_tier_days", terms.refund_tier_days},
             {"refund_tier_percents", terms.refund_tier_percents}});
 }
 

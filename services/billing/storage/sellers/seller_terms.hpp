@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
@@ -13,9 +14,13 @@
 
 namespace coursegate::billing {
 
+// In the order of the form.
+// Column: billing.seller_terms.kind.
+BOOST_DEFINE_ENUM_CLASS(business_type, self_employed, sole_proprietor, company, person)
+
 struct seller_terms
 {
-    std::string kind; // company, sole_proprietor, self_employed, person
+    business_type kind{};
     std::string legal_name;
     std::string tax_number; // a person may have none
     std::string offer;      // offer, refunds and privacy: Markdown, or one URL
@@ -34,7 +39,7 @@ struct seller_terms
 std::optional<seller_terms> find_seller_terms(
     db::transaction& tx, const base::uuid& seller_id, std::optional<base::time_point> as_of = {});
 
-// Throws `request_error` naming "kind", "legal_name", "tax_number", "offer", "scale", "refunds" or "privacy".
+// Throws `request_error` naming "legal_name", "tax_number", "offer", "scale", "refunds" or "privacy".
 void save_seller_terms(
     db::transaction& tx, const site::actor& by, const base::uuid& seller_id, seller_terms params);
 

@@ -197,7 +197,7 @@ void set_course_paywall(db::transaction& tx, const site::actor& by, const site::
             {"free_lessons", db::get<std::vector<std::int64_t>>(changed[0], "free_lessons")}});
     events::access_rule_changed event;
     event.course_id = event.scope_id = course_id;
-    event.scope = "course";
+    event.scope = events::rule_scope::course;
     outbox::add(tx, "billing", event, site::cause_of(by));
 }
 

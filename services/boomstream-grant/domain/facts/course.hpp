@@ -16,6 +16,12 @@ enum class subscription_type
     single,  // each video needs a code of its own
     unknown, // the author must specify the type
 };
+BOOST_DESCRIBE_ENUM(subscription_type, group, single, unknown)
+
+constexpr subscription_type fallback_of(subscription_type)
+{
+    return subscription_type::unknown;
+}
 
 // Which of a course's API keys has seen a subscription (storage/courses/seen_subscriptions.hpp).
 enum class sighting

@@ -22,6 +22,8 @@ namespace coursegate::boomstream_grant {
 
 namespace {
 
+using events::work_request_kind;
+
 constexpr auto requests_queue = "boomstream-grant.requests";
 
 // The student is at a lesson's page, and either waits for its grant or has a player that did not start.
@@ -50,18 +52,19 @@ events::verdict reject_unrecorded_request()
 
 recorded_request expected_record_of(const events::grant_requested& event)
 {
-    return {event.request_id, "grant", event.course_id, event.lesson_id, event.user_id};
+    return {event.request_id, work_request_kind::grant, event.course_id, event.lesson_id, event.user_id};
 }
 
 recorded_request expected_record_of(const events::grant_revoke_requested& event)
 {
-    return {event.request_id, "revoke", event.course_id, event.lesson_id, event.user_id};
+    return {event.request_id, work_request_kind::revoke, event.course_id, event.lesson_id, event.user_id};
 }
 
 recorded_request expected_record_of(const events::undo_requested& event)
 {
-    return {
-        event.request_id, event.kind, event.course_id, event.lesson_id, event.user_id, event.kind != "reset"};
+    const auto kind = base::find_enum<work_request_kind>(base::name_of(event.kind)).value();
+    const bool is_undone = kind != work_request_kind::reset;
+    return {event.request_id, kind, event.course_id, event.lesson_id, event.user_id, is_undone};
 }
 
 template <class E>
@@ -83,8 +86,9 @@ struct on_manual_request
         if (!is_known)
             co_return reject_unrecorded_request();
         context.log.info(expected_request.is_undone ? "request undone" : "manual request received",
-            {{"request_id", event.request_id}, {"kind", expected_request.kind}, {"user_id", event.user_id},
-                {"course_id", event.course_id}, {"lesson_id", event.lesson_id}, {"actor", event.actor}});
+            {{"request_id", event.request_id}, {"kind", base::name_of(expected_request.kind)},
+                {"user_id", event.user_id}, {"course_id", event.course_id}, {"lesson_id", event.lesson_id},
+                {"actor", event.actor}});
         co_return events::verdict::ack();
     }
 };
@@ -103,7 +107,7 @@ struct on_audit_requested
         request.max_repairs = event.max_repairs;
         request.actor = event.actor;
         const auto message = context.message_id();
-        const recorded_request expected_request{event.request_id, "audit", event.course_id};
+        const recorded_request expected_request{event.request_id, work_request_kind::audit, event.course_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, expected_request))
                 return false;
@@ -124,13 +128,13 @@ struct on_device_reset_requested
     {
         buyer_request request;
         request.request_id = event.request_id;
-        request.kind = event.lesson_id ? "playback" : "renew";
+        request.kind = event.lesson_id ? buyer_request_kind::playback : buyer_request_kind::renew;
         request.lesson_id = event.lesson_id;
         request.course_id = event.course_id;
         request.user_id = event.user_id;
         request.actor = event.actor;
         const recorded_request expected_request{
-            event.request_id, "devices", event.course_id, event.lesson_id, event.user_id};
+            event.request_id, work_request_kind::devices, event.course_id, event.lesson_id, event.user_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, expected_request))
                 return false;
@@ -159,26 +163,27 @@ struct on_buyer_import_requested
     async::task<events::verdict> operator()(
         const events::buyer_import_requested& event, events::message_context& context) const
     {
+        const bool leaves_all = event.resolution == events::buyer_resolution::leave;
         buyer_request request;
         request.request_id = event.request_id;
-        request.kind = event.resolution == "leave" ? "leave" : "take_over";
+        request.kind = leaves_all ? buyer_request_kind::leave : buyer_request_kind::take_over;
         request.course_id = event.course_id;
         request.actor = event.actor;
         const auto buyer = base::parse_uuid(event.buyer_id.value_or(""));
         const auto user = base::parse_uuid(event.user_id.value_or(""));
-        if (event.resolution != "leave" && (!buyer.has_value() || !user.has_value()))
+        if (!leaves_all && (!buyer.has_value() || !user.has_value()))
             co_return events::verdict::dead_letter("takeover request lacks a buyer or a student");
         if (user.has_value())
             request.user_id = *user;
         std::string skip_reason;
         const recorded_request expected_request{
-            event.request_id, "takeover", event.course_id, std::nullopt, request.user_id};
+            event.request_id, work_request_kind::takeover, event.course_id, std::nullopt, request.user_id};
         const bool is_known = co_await db.transact([&](db::transaction& tx) {
             if (!is_request_recorded(tx, expected_request))
                 return false;
             if (!add_buyer_request(tx, request))
                 return true;
-            if (event.resolution == "leave") {
+            if (leaves_all) {
                 const auto n = ignore_external_buyers(tx, event.course_id);
                 finish_buyer_request(tx, event.request_id, true, std::to_string(n) + " buyers were ignored.");
                 return true;
@@ -186,7 +191,7 @@ struct on_buyer_import_requested
             buyer_import imported;
             imported.external_buyer_id = *buyer;
             imported.user_id = *user;
-            imported.keep = event.resolution == "keep";
+            imported.keep = event.resolution == events::buyer_resolution::keep;
             imported.request_id = event.request_id;
             skip_reason = "This course is not connected to this site.";
             for (const auto& c : read_courses(tx))
@@ -198,9 +203,9 @@ struct on_buyer_import_requested
         });
         if (!is_known)
             co_return reject_unrecorded_request();
-        context.log.info(
-            "external buyer resolved", {{"request_id", event.request_id}, {"course_id", event.course_id},
-                                           {"resolution", event.resolution}, {"refused", skip_reason}});
+        context.log.info("external buyer resolved",
+            {{"request_id", event.request_id}, {"course_id", event.course_id},
+                {"resolution", base::name_of(event.resolution)}, {"refused", skip_reason}});
         co_return events::verdict::ack();
     }
 };

@@ -16,13 +16,16 @@ constexpr int min_visitors_activations = 1000;
 constexpr int failures_until_reported = 3;
 
 // Where Boomstream states no type, the author has said that it is single.
-std::string validate_subscription(const std::optional<listed_subscription>& subscription)
+std::optional<free_video_problem> validate_subscription(
+    const std::optional<listed_subscription>& subscription)
 {
     if (!subscription)
-        return "not_listed";
+        return free_video_problem::not_listed;
     if (subscription->type == "group")
-        return "not_single";
-    return subscription->bans_devices ? "device_ban" : "";
+        return free_video_problem::not_single;
+    if (subscription->bans_devices)
+        return free_video_problem::device_ban;
+    return std::nullopt;
 }
 
 bool limits_devices(const listed_buyer& visitor)
@@ -41,19 +44,19 @@ public:
               })
     {}
 
-    std::string problem; // as in access.free_videos
+    std::optional<free_video_problem> problem;
 
     async::task<void> sync_buyers()
     {
         if (video_.is_wanted)
             problem = validate_subscription(co_await calls_.fetch_subscription());
         for (const auto& visitor : video_.visitors)
-            if (visitor.is_over || !problem.empty())
+            if (visitor.is_over || problem)
                 co_await remove_buyer(visitor);
-        if (video_.is_wanted && problem.empty())
+        if (video_.is_wanted && !problem)
             co_await add_video_to_subscription();
         for (const auto& visitor : video_.visitors)
-            if (!visitor.is_over && problem.empty())
+            if (!visitor.is_over && !problem)
                 co_await add_buyer(visitor);
     }
 
@@ -64,7 +67,7 @@ private:
             co_return;
         co_await calls_.add_video(video_.boom_media);
         if (!co_await calls_.has_video(video_.boom_media))
-            problem = "video_missing";
+            problem = free_video_problem::video_missing;
     }
 
     async::task<void> add_buyer(const visitor_buyer& visitor)
@@ -86,11 +89,11 @@ private:
             listed = co_await find_listed_buyer(visitor);
         }
         if (!listed)
-            problem = "buyer_missing";
+            problem = free_video_problem::buyer_missing;
         else if (limits_devices(*listed))
-            problem = "devices_limited";
+            problem = free_video_problem::devices_limited;
         co_await db_.transact(
-            [&](db::transaction& tx) { set_visitor_live(tx, video_, visitor.hash, problem.empty()); });
+            [&](db::transaction& tx) { set_visitor_live(tx, video_, visitor.hash, !problem); });
     }
 
     async::task<void> remove_buyer(const visitor_buyer& visitor)
@@ -122,19 +125,19 @@ async::task<std::optional<call_error>> update_visitor_buyers(worker_context& con
     visitor_buyer_sync attempt(context, video);
     const auto failure = co_await catch_call_failure(attempt.sync_buyers());
     auto problem = attempt.problem;
-    if (!failure && problem.empty()) {
+    if (!failure && !problem) {
         co_await context.db.transact([&](db::transaction& tx) { record_free_video_done(tx, video); });
         co_return std::nullopt;
     }
     const auto message = failure ? failure->message : "";
-    log::warning(
-        "a free video is not ready", {{"course_id", video.course_id}, {"free_video_id", video.free_video_id},
-                                         {"problem", problem}, {"message", message}});
+    log::warning("a free video is not ready",
+        {{"course_id", video.course_id}, {"free_video_id", video.free_video_id},
+            {"problem", problem ? base::name_of(*problem) : ""}, {"message", message}});
     const bool is_unknown = failure && failure->code == outcome::unknown;
     if (failure && !is_unknown && failure->code != outcome::rejected && failure->code != outcome::other_code)
         co_return failure; // this says nothing about the video; it is due again when the claim expires
-    if (problem.empty() && (failure->needs_person || video.failures + 1 >= failures_until_reported))
-        problem = "refused";
+    if (!problem && (failure->needs_person || video.failures + 1 >= failures_until_reported))
+        problem = free_video_problem::refused;
     const auto retry_in = failure ? backoff_after_rejection(video.failures + 1, 0) : std::chrono::hours(1);
     co_await context.db.transact([&](db::transaction& tx) {
         record_free_video_failed(tx, video, problem, message, retry_in);

@@ -30,19 +30,14 @@ constexpr db::statement insert_media_first_seen{"access.insert_media_first_seen"
     on conflict do nothing)"};
 
 constexpr db::statement select_types{"access.select_types", R"(
-    select subscription_code, coalesce(kind, '') as kind
+    select subscription_code, coalesce(kind, 'unknown') as kind
     from catalog.v_subscriptions
     where course_id = $1)"};
 
 void read_subscriptions(db::transaction& tx, course_settings& course)
 {
-    for (const auto& row : tx.exec(select_types, course.id)) {
-        const auto code = get<std::string>(row, "subscription_code");
-        const auto kind = get<std::string>(row, "kind");
-        course.types[code] = kind == "single"  ? subscription_type::single
-                             : kind == "group" ? subscription_type::group
-                                               : subscription_type::unknown;
-    }
+    for (const auto& row : tx.exec(select_types, course.id))
+        course.types[get<std::string>(row, "subscription_code")] = get<subscription_type>(row, "kind");
 }
 
 void read_media_first_seen(db::transaction& tx, course_settings& course)

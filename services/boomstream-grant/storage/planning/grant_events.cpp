@@ -26,8 +26,8 @@ Event event_about(const grant& row)
 events::envelope issued_event(const grant& row)
 {
     auto event = event_about<events::grant_issued>(row);
-    event.cause = base::name_of(row.cause);
-    event.priority = base::name_of(row.priority);
+    event.cause = row.cause;
+    event.priority = row.priority;
     event.earliest_passed_at = row.earliest_passed_at;
     event.latest_passed_at = row.latest_passed_at;
     event.seen_at = row.seen_at;

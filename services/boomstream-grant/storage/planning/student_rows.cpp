@@ -206,8 +206,12 @@ void read_request(const pqxx::row& row, loaded_student& student)
 void read_grant(const pqxx::row& row, loaded_student& student)
 {
     auto stored = db::read<grant>(row);
-    // The enum's fallback is for readers. A state of a later version must not be planned as if it were pending.
+    // The enums' fallbacks are for readers. A word of a later version must not be planned, and stored, as another.
     stored.state = base::find_enum<grant_state>(get<std::string>(row, "state")).value();
+    stored.cause = base::find_enum<grant_cause>(get<std::string>(row, "cause")).value();
+    stored.priority = base::find_enum<call_priority>(get<std::string>(row, "priority")).value();
+    if (const auto kind = get_optional<std::string>(row, "revocation_kind"))
+        stored.revocation_kind = base::find_enum<revocation_kind>(*kind).value();
     student.record.grants.emplace(stored.key(), stored);
 }
 

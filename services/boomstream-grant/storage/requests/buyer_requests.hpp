@@ -2,6 +2,7 @@
 // a row under its request id, so a redelivered message changes nothing. access.v_buyer_requests shows the outcome.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/db/pool.hpp"
 #include "storage/courses/course_settings.hpp"
@@ -12,10 +13,13 @@
 
 namespace coursegate::boomstream_grant {
 
+// Column: access.buyer_requests.kind.
+BOOST_DEFINE_ENUM_CLASS(buyer_request_kind, playback, renew, take_over, leave)
+
 struct buyer_request
 {
     base::uuid request_id{};
-    std::string kind; // playback, renew, take_over, leave
+    buyer_request_kind kind{};
     std::int64_t course_id = 0;
     std::optional<base::uuid> user_id{};
     std::string actor;

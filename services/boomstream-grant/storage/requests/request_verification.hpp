@@ -4,17 +4,17 @@
 
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <cstdint>
 #include <optional>
-#include <string>
 
 namespace coursegate::boomstream_grant {
 
 struct recorded_request
 {
     base::uuid request_id{};
-    std::string kind; // as accounts.v_requests has it: grant, revoke, audit, devices, takeover
+    events::work_request_kind kind{};
     std::int64_t course_id = 0;
     std::optional<std::int64_t> lesson_id{};
     std::optional<base::uuid> user_id{};

@@ -117,13 +117,13 @@ constexpr db::statement record_done{"access.record_done", R"(
           ))
     where free_video_id = $1 and claim_count = $2)"};
 
-// $1 video, $2 the number of the claim, $3 the problem to report or '', $4 the error message, $5 milliseconds
+// $1 video, $2 the number of the claim, $3 the problem to report or null, $4 the error message, $5 milliseconds
 // until a retry
 constexpr db::statement record_failure{"access.record_failure", R"(
     update free_videos
     set claimed_until = null,
         failures = failures + 1,
-        problem = nullif($3, ''),
+        problem = $3,
         detail = $4,
         due_at = coalesce(due_at, now() + $5::bigint * interval '1 millisecond')
     where free_video_id = $1 and claim_count = $2)"};
@@ -178,8 +178,8 @@ void record_free_video_done(db::transaction& tx, const free_video& video)
     tx.exec(record_done, video.free_video_id, video.claim_count);
 }
 
-void record_free_video_failed(db::transaction& tx, const free_video& video, const std::string& problem,
-    const std::string& detail, std::chrono::milliseconds retry_in)
+void record_free_video_failed(db::transaction& tx, const free_video& video,
+    std::optional<free_video_problem> problem, const std::string& detail, std::chrono::milliseconds retry_in)
 {
     tx.exec(record_failure, video.free_video_id, video.claim_count, problem, detail,
         std::int64_t{retry_in.count()});

@@ -5,6 +5,7 @@
 // can no longer take effect. The next attempt reads what Boomstream has (handlers/videos/visitor_buyers.hpp).
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/keyring.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
@@ -20,6 +21,10 @@ inline constexpr const char* free_videos_topic = "access.free_videos"; // for po
 
 // Syncs the rows with the catalog's free lessons, and schedules the work that this needs.
 void sync_free_videos(db::transaction& tx);
+
+// Column: access.free_videos.problem.
+BOOST_DEFINE_ENUM_CLASS(free_video_problem, refused, not_listed, not_single, device_ban, video_missing,
+    buyer_missing, devices_limited)
 
 struct visitor_buyer
 {
@@ -58,11 +63,11 @@ bool renew_free_video_claim(db::transaction& tx, const free_video& video, std::c
 void set_visitor_live(db::transaction& tx, const free_video& video, const std::string& hash, bool is_live);
 void delete_visitor_buyer(db::transaction& tx, const free_video& video, const std::string& hash);
 
-// These two end the claim, and change nothing if it was lost. `problem` is a value allowed by the table's check, or
-// empty if it is too early to notify the author.
+// These two end the claim, and change nothing if it was lost. `problem` is empty if it is too early to notify the
+// author.
 void record_free_video_done(db::transaction& tx, const free_video& video);
-void record_free_video_failed(db::transaction& tx, const free_video& video, const std::string& problem,
-    const std::string& detail, std::chrono::milliseconds retry_in);
+void record_free_video_failed(db::transaction& tx, const free_video& video,
+    std::optional<free_video_problem> problem, const std::string& detail, std::chrono::milliseconds retry_in);
 
 // Wakes this process's loop for them after the commit.
 void wake_free_videos(db::transaction& tx);

@@ -6,18 +6,20 @@
 
 namespace coursegate::box_office {
 
-std::string code_rejection_reason(const std::string& code, const std::vector<public_key>& keys,
-    int show_number, const std::vector<ticket_type>& ticket_types)
+std::optional<scan_verdict> code_rejection_reason(const std::string& code,
+    const std::vector<public_key>& keys, int show_number, const std::vector<ticket_type>& ticket_types)
 {
     const auto facts = parse_ticket_code(code);
     if (!facts)
-        return "garbage";
+        return scan_verdict::garbage;
     if (!is_authentic_code(code, keys))
-        return "forged";
+        return scan_verdict::forged;
     if (facts->show != static_cast<std::uint32_t>(show_number))
-        return "other_show";
+        return scan_verdict::other_show;
     const auto type = std::ranges::find(ticket_types, int{facts->kind}, &ticket_type::number);
-    return type != ticket_types.end() && type->admits_to == "stream" ? "stream_only" : "";
+    if (type != ticket_types.end() && !takes_seat(type->admits_to))
+        return scan_verdict::stream_only;
+    return std::nullopt;
 }
 
 } // namespace coursegate::box_office

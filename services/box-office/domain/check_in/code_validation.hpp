@@ -1,6 +1,7 @@
 // Checks what a scanned code alone can prove.
 #pragma once
 
+#include "domain/check_in/entrance.hpp"
 #include "domain/shows/show.hpp"
 #include "domain/tickets/signing_key.hpp"
 
@@ -9,9 +10,8 @@
 
 namespace coursegate::box_office {
 
-// Returns "garbage", "forged", "other_show" or "stream_only". The result is empty for an authentic code that admits
-// to the venue.
-std::string code_rejection_reason(const std::string& code, const std::vector<public_key>& keys,
-    int show_number, const std::vector<ticket_type>& ticket_types);
+// Returns nullopt for an authentic code that admits to the venue.
+std::optional<scan_verdict> code_rejection_reason(const std::string& code,
+    const std::vector<public_key>& keys, int show_number, const std::vector<ticket_type>& ticket_types);
 
 } // namespace coursegate::box_office

@@ -39,6 +39,23 @@ constexpr std::string_view api_name(entrance_state state)
     return "inactive";
 }
 
+// The server's answer to a scan. A scan with one of the first five is stored.
+enum class scan_verdict
+{
+    in,
+    duplicate, // the ticket has been admitted on that day
+    returned,
+    replaced, // the ticket has a newer code
+    undone,   // staff took the check-in back
+    garbage,  // no ticket code at all
+    forged,
+    other_show,
+    stream_only,
+    unknown, // the show has no such ticket, or the entrance had closed
+};
+BOOST_DESCRIBE_ENUM(scan_verdict, in, duplicate, returned, replaced, undone, garbage, forged, other_show,
+    stream_only, unknown)
+
 struct entrance
 {
     base::uuid entrance_id{};

@@ -10,14 +10,14 @@ namespace coursegate::box_office {
 using texts::msg;
 
 events::notification_requested reminder_notification(
-    const show& show, const std::string& step, const reminder_recipient& who, base::time_point now)
+    const show& show, reminder_step step, const reminder_recipient& who, base::time_point now)
 {
-    const bool is_hour = step == "hour";
+    const bool is_hour = step == reminder_step::hour;
     const bool watches = show.is_live && !who.has_entrance;
     events::notification_requested notification(
         events::sender::course_update(show.course_id, !who.is_unasked), who.user_id,
         "show_reminder/" + base::to_string(show.show_id) + "/" + base::to_iso8601(show.starts_at) + "/" +
-            step,
+            std::string(base::name_of(step)),
         is_hour ? msg("Starting soon: “{title}”") : msg("Reminder: “{title}”"),
         watches          ? msg("The live stream starts {when}.")
         : show.is_online ? msg("The event starts {when}, online.")

@@ -3,11 +3,16 @@
 
 #include "domain/shows/show.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/events/notification_requested.hpp"
 
 #include <string>
 
 namespace coursegate::box_office {
+
+// How long before the show a reminder is sent.
+// Column: tickets.reminders.step.
+BOOST_DEFINE_ENUM_CLASS(reminder_step, day, hour)
 
 struct reminder_recipient
 {
@@ -17,9 +22,9 @@ struct reminder_recipient
     bool has_entrance = false; // holds a ticket for the venue
 };
 
-// `step` is "day" or "hour". A ticket holder has opted in, so the one-hour reminder ignores quiet hours and sender
+// A ticket holder has opted in, so the one-hour reminder ignores quiet hours and sender
 // limits. A course's student has not.
 events::notification_requested reminder_notification(
-    const show& show, const std::string& step, const reminder_recipient& who, base::time_point now);
+    const show& show, reminder_step step, const reminder_recipient& who, base::time_point now);
 
 } // namespace coursegate::box_office

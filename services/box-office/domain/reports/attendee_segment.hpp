@@ -4,6 +4,7 @@
 #include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
+#include <optional>
 #include <string>
 
 namespace coursegate::box_office {
@@ -20,10 +21,13 @@ struct participant
 
 BOOST_DEFINE_ENUM_CLASS(attendee_status, registered, attended, no_show, waitlist)
 
+// Whether a person has bought the seller's other products.
+BOOST_DEFINE_ENUM_CLASS(purchase_filter, yes, no)
+
 struct attendee_segment
 {
     attendee_status status = attendee_status::registered;
-    std::string bought{}; // yes, no; empty: either
+    std::optional<purchase_filter> bought{}; // nullopt: either
 
     bool contains(const participant& person) const;
     // "attended:<show_id>,-event_buyers:<show_id>"

@@ -20,7 +20,7 @@ std::string describe_season_pass(
     const season_pass& season, const std::string& course_title, const std::string& language)
 {
     return author_localizer(language).text(
-        season.covers == "course"
+        season.covers == season_scope::course
             ? msg("Includes all ticketed events of the course “{course}”. If capacity is limited, reserve "
                   "your free seat on the event page, subject to availability.")
             : msg("Includes all ticketed events from this seller. If capacity is limited, reserve your free "

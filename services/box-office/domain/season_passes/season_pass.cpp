@@ -15,8 +15,6 @@ using texts::msg;
 void normalize_season(season_pass& season)
 {
     season.title = validate_required_text(season.title, "title", 100);
-    site::validate_one_of(season.term, "term", {"month", "year"});
-    site::validate_one_of(season.covers, "covers", {"course", "seller"});
     if (season.amount <= 0)
         throw site::validation_error("amount", msg("The price of a season pass must be greater than 0."));
     if (season.currency == "XTR")

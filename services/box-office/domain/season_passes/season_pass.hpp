@@ -1,6 +1,7 @@
 // Defines a season pass and its rules. A broken rule throws request_error.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/site/request_error.hpp"
 #include "coursegate/site/staff_rights.hpp"
@@ -12,13 +13,20 @@
 
 namespace coursegate::box_office {
 
+// Column: tickets.ticket_types.season.
+BOOST_DEFINE_ENUM_CLASS(season_term, month, year)
+
+// Whose shows a pass admits to: those of its course, or of all courses of that course's seller.
+// Column: tickets.ticket_types.season_scope.
+BOOST_DEFINE_ENUM_CLASS(season_scope, course, seller)
+
 struct season_pass
 {
     base::uuid season_id{}; // also billing's item and product
     std::int64_t course_id = 0;
     std::string title;
-    std::string term = "month";    // or "year"
-    std::string covers = "course"; // or "seller": all courses of this course's seller
+    season_term term = season_term::month;
+    season_scope covers = season_scope::course;
     std::string currency;
     std::int64_t amount = 0; // in minor currency units
     bool is_enabled = true;  // false: no longer sold; its holders keep it

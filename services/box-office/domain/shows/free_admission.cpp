@@ -22,7 +22,7 @@ bool ticket_type_gives_more(
     const show& before, const ticket_type& old, const show& after, const ticket_type& type)
 {
     return (type.is_enabled && (!old.is_enabled || is_capacity_raised(old.capacity, type.capacity))) ||
-           (old.admits_to != "both" && type.admits_to != old.admits_to) ||
+           (old.admits_to != admission_scope::both && type.admits_to != old.admits_to) ||
            recording_days_of(after, type) > recording_days_of(before, old);
 }
 
@@ -34,7 +34,7 @@ std::optional<std::string> field_extending_free_admission(const show& before, co
 {
     if (!has_channel && std::ranges::all_of(kinds_before, is_almost_free))
         return std::nullopt;
-    bool has_free_guests = after.audience == "course";
+    bool has_free_guests = after.is_for_course();
     bool has_unlimited_free_seats = has_free_guests;
     for (const auto& type : ticket_types) {
         const auto old = std::ranges::find(kinds_before, type.ticket_type_id, &ticket_type::ticket_type_id);
@@ -46,7 +46,7 @@ std::optional<std::string> field_extending_free_admission(const show& before, co
             ticket_type_gives_more(before, *old, after, type))
             return "ticket_types";
         has_free_guests = true;
-        has_unlimited_free_seats |= type.is_enabled && !type.capacity && type.admits_to != "stream";
+        has_unlimited_free_seats |= type.is_enabled && !type.capacity && takes_seat(type.admits_to);
     }
     if (has_unlimited_free_seats && is_capacity_raised(before.capacity, after.capacity))
         return "capacity";

@@ -18,6 +18,10 @@ namespace coursegate::box_office {
 // Column: tickets.shows.state. API: ShowDetails.state.
 BOOST_DEFINE_ENUM_CLASS(show_state, draft, announced, cancelled)
 
+// Who may attend: anybody with a ticket, or the course's students without tickets.
+// Column: tickets.shows.audience.
+BOOST_DEFINE_ENUM_CLASS(show_audience, tickets, course)
+
 // A row of `shows`. `join_url` is for attendees only, so a public response must not be json_of() this.
 struct show
 {
@@ -30,10 +34,10 @@ struct show
     base::time_point ends_at{};
     std::string time_zone; // IANA name of the zone in which the author typed the time
     bool is_online = false;
-    std::string venue;                // the venue address; empty for an online show
-    std::string join_url;             // of an online show that is not streamed here; may still be empty
-    std::optional<int> capacity{};    // capacity, excluding stream-only tickets; nullopt: unlimited
-    std::string audience = "tickets"; // "tickets", or "course": the course's students, without tickets
+    std::string venue;             // the venue address; empty for an online show
+    std::string join_url;          // of an online show that is not streamed here; may still be empty
+    std::optional<int> capacity{}; // capacity, excluding stream-only tickets; nullopt: unlimited
+    show_audience audience = show_audience::tickets;
     show_state state = show_state::draft;
     int sequence = 0; // increments with each change that people are notified of
     int version = 0;  // increments with each change
@@ -48,7 +52,7 @@ struct show
     bool has_studio() const { return is_live && !is_draft(); } // stage knows no draft
     bool is_draft() const { return state == show_state::draft; }
     bool is_cancelled() const { return state == show_state::cancelled; }
-    bool is_for_course() const { return audience == "course"; }
+    bool is_for_course() const { return audience == show_audience::course; }
     bool is_over(base::time_point now) const { return ends_at <= now; }
 
     std::string path() const { return "/events/" + base::to_string(show_id); }
@@ -61,6 +65,23 @@ struct show
     }
 };
 
+// What a ticket admits to. It is `both` unless the show has a venue and a stream.
+// Column: tickets.ticket_types.admits_to.
+BOOST_DEFINE_ENUM_CLASS(admission_scope, entrance, stream, both)
+
+// Whether such a ticket counts against the show's capacity, and passes its entrances.
+constexpr bool takes_seat(admission_scope scope)
+{
+    switch (scope) {
+    case admission_scope::entrance:
+    case admission_scope::both:
+        return true;
+    case admission_scope::stream:
+        break;
+    }
+    return false;
+}
+
 // A row of `ticket_types` that belongs to a show. `ticket_type_id` is also billing's item and product.
 struct ticket_type
 {
@@ -68,17 +89,17 @@ struct ticket_type
     int number = 0; // within its show; encoded in the QR code
     std::string title;
     std::string currency;
-    std::int64_t amount = 0;             // in minor currency units
-    std::optional<int> capacity{};       // nullopt: only the show's limit applies
-    bool is_enabled = true;              // false: no longer sold; its tickets stay valid
-    std::string admits_to = "both";      // "door" or "stream" only where the show has a venue and a stream
+    std::int64_t amount = 0;       // in minor currency units
+    std::optional<int> capacity{}; // nullopt: only the show's limit applies
+    bool is_enabled = true;        // false: no longer sold; its tickets stay valid
+    admission_scope admits_to = admission_scope::both;
     std::optional<int> recording_days{}; // nullopt: the show's default
 };
 
 // For how many days a ticket of this ticket type gives access to the recording. nullopt: the ticket has no stream.
 inline std::optional<int> recording_days_of(const show& show, const ticket_type& type)
 {
-    if (!show.is_live || type.admits_to == "entrance")
+    if (!show.is_live || type.admits_to == admission_scope::entrance)
         return std::nullopt;
     return type.recording_days.value_or(show.recording_days);
 }

@@ -43,7 +43,6 @@ void normalize_show(show& show, bool is_stage_enabled, base::time_point now)
     require_stage_if_live(show, is_stage_enabled);
     if (!site::is_time_zone(show.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
-    site::validate_one_of(show.audience, "audience", {"tickets", "course"});
     site::validate_choice_among(base::api_name_of(show.state), "state", editable_show_states);
     // The form has whole minutes. Seconds would make its next save a change of time.
     show.starts_at = std::chrono::floor<std::chrono::minutes>(show.starts_at);

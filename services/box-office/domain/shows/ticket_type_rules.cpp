@@ -42,20 +42,18 @@ void normalize_ticket_types(show_input& desired)
         if (!titles.insert(type.title).second)
             throw site::validation_error(
                 ticket_type_field_name(i, "title"), msg("Two ticket types have this name."));
-        site::validate_one_of(
-            type.admits_to, ticket_type_field_name(i, "admits_to"), {"entrance", "stream", "both"});
         if (!desired.details.has_venue_and_stream())
-            type.admits_to = "both";
+            type.admits_to = admission_scope::both;
         if (!recording_days_of(desired.details, type))
             type.recording_days.reset();
-        if (type.amount == 0 && !free.insert(type.admits_to == "stream").second)
+        if (type.amount == 0 && !free.insert(takes_seat(type.admits_to)).second)
             throw site::validation_error(ticket_type_field_name(i, "amount"),
                 msg("Only one ticket type can be free, so that no one gets two free seats."));
         if (type.currency != desired.ticket_types.front().currency)
             throw site::invalid(ticket_type_field_name(i, "currency"),
                 "All ticket types of an event must use the same currency.");
         if (type.currency == "XTR" && type.amount > 0 && !desired.details.is_online &&
-            type.admits_to != "stream")
+            takes_seat(type.admits_to))
             throw site::validation_error(
                 ticket_type_field_name(i, "currency"), msg("Telegram allows Stars only for online events."));
     }
@@ -79,7 +77,7 @@ std::vector<ticket_type> merge_ticket_types(
     for (auto& type : all) {
         type.is_enabled = false;
         if (!desired.details.has_venue_and_stream())
-            type.admits_to = "both";
+            type.admits_to = admission_scope::both;
     }
     for (std::size_t i = 0; i < desired.ticket_types.size(); ++i) {
         auto requested = desired.ticket_types[i];
@@ -126,7 +124,7 @@ void reject_sold_ticket_downgrade(const seat_counter& taken_seats, const show& b
         const bool loses_days = days.value_or(-1) < sold_days.value_or(-1);
         // A sold ticket neither loses its seat nor gets one that the venue may not have.
         const bool moves = show.has_venue_and_stream() && !before.is_online &&
-                           (k.admits_to == "stream") != (old.admits_to == "stream");
+                           takes_seat(k.admits_to) != takes_seat(old.admits_to);
         if ((!loses_days && !moves) || taken_seats(k.ticket_type_id) == 0)
             continue;
         if (!show.is_live)

@@ -14,10 +14,10 @@ std::string_view return_denial_reason(const ticket& ticket, base::time_point now
 {
     if (ticket.state != ticket_state::valid || ticket.is_used())
         return transfer_denial_reason(ticket, now);
-    if (ticket.request == "requested")
+    if (ticket.request == refund_request_state::requested)
         return msg("You requested a refund. We will notify you when the seller responds. The ticket stays "
                    "valid until then.");
-    if (ticket.request == "declined")
+    if (ticket.request == refund_request_state::declined)
         return msg("The seller declined your refund request. The ticket is still valid.");
     return msg("The event has already started.");
 }

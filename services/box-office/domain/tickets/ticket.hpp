@@ -14,6 +14,19 @@ namespace coursegate::box_office {
 // Column: tickets.tickets.state. API: ChangedTicket.state.
 BOOST_DEFINE_ENUM_CLASS(ticket_state, valid, returned)
 
+// The database and the API write `none` as an empty text, which db::get reads through the fallback.
+BOOST_DEFINE_ENUM_CLASS(refund_request_state, none, requested, declined)
+
+constexpr refund_request_state fallback_of(refund_request_state)
+{
+    return refund_request_state::none;
+}
+
+constexpr std::string_view api_name(refund_request_state state)
+{
+    return state == refund_request_state::none ? "" : base::name_of(state);
+}
+
 // A row of the view `ticket_facts`.
 struct ticket
 {
@@ -39,8 +52,8 @@ struct ticket
     std::optional<base::time_point> scanned_at{}; // when an entrance first admitted the ticket
     bool is_cancelled = false;                    // the show
     bool has_pending_transfer = false;            // a transfer link is active
-    std::string request;                          // refund request: requested, declined; empty: none
-    bool can_transfer = false;                    // and name a companion
+    refund_request_state request = refund_request_state::none;
+    bool can_transfer = false; // and name a companion
     bool can_return = false;
     bool has_entrance = false;                    // admits to a venue, so it has a QR code
     std::optional<int> recording_days{};          // nullopt: the ticket has no stream

@@ -3,6 +3,7 @@
 
 #include "domain/tickets/ticket.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/money.hpp"
 #include "coursegate/texts/localizer.hpp"
 
@@ -11,10 +12,14 @@
 
 namespace coursegate::box_office {
 
+// Tickets are `restored` when their refunded or disputed order counts as paid again.
+// Column: tickets.deliveries.occasion.
+BOOST_DEFINE_ENUM_CLASS(delivery_occasion, made, restored, transferred)
+
 struct ticket_delivery
 {
     std::string deduplication_key; // the notification's deduplication key
-    std::string occasion;          // made, restored, transferred
+    delivery_occasion occasion = delivery_occasion::made;
     base::uuid recipient_id{};
     texts::user_locale locale{};
     bool has_email = false;
@@ -28,8 +33,8 @@ struct ticket_delivery
     // The guest will sign in to that other account, and needs the ticket there to watch.
     bool needs_claim_link() const
     {
-        return is_gift && has_other_account && occasion == "made" && tickets.front().may_watch &&
-               admits_recipient(tickets.front());
+        return is_gift && has_other_account && occasion == delivery_occasion::made &&
+               tickets.front().may_watch && admits_recipient(tickets.front());
     }
 
     // A ticket may have been transferred or returned since it was queued.

@@ -37,7 +37,7 @@ std::string delivery_details(const ticket_delivery& delivery, const show& show, 
     const auto& t = delivery.tickets.front();
     auto out = (t.has_entrance ? show.venue : tr.text(msg("Online"))) + "\n" + t.ticket_type_title + " × " +
                std::to_string(delivery.tickets.size());
-    if (delivery.occasion == "made" && !delivery.is_gift)
+    if (delivery.occasion == delivery_occasion::made && !delivery.is_gift)
         out += "\n" + tr.text(msg("Order {number}. Total: {total}"),
                           {{"number", std::to_string(delivery.order_number)},
                               {"total", base::format_money(delivery.total, tr.language())}});
@@ -62,7 +62,7 @@ events::notification_requested delivery_notification(
     const ticket_delivery& delivery, const show& show, const texts::localizer& tr)
 {
     const auto& ticket = delivery.tickets.front();
-    const bool is_unsolicited = delivery.is_gift && delivery.occasion != "transferred";
+    const bool is_unsolicited = delivery.is_gift && delivery.occasion != delivery_occasion::transferred;
     auto notification = ticket_notification(events::sender::course_if(is_unsolicited, ticket.course_id),
         ticket, delivery.recipient_id, delivery.deduplication_key,
         delivery.tickets.size() > 1 ? msg("Your tickets for “{title}”") : msg("Your ticket for “{title}”"),
@@ -70,7 +70,7 @@ events::notification_requested delivery_notification(
     notification.details = delivery_details(delivery, show, tr);
     if (delivery.tickets.size() == 1 && ticket.may_watch && !ticket.has_entrance)
         notification.set_link(show.live_path(), msg("Go to live stream"));
-    if (delivery.occasion == "made")
+    if (delivery.occasion == delivery_occasion::made)
         notification.order_id = ticket.order_id;
     notification.urgent = !is_unsolicited; // the recipient is waiting for the ticket
     return notification;

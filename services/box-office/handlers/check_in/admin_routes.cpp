@@ -48,7 +48,7 @@ nlohmann::json invalid_entries_view(const std::vector<invalid_entry>& all, const
 {
     auto out = site::json_of(all);
     for (std::size_t i = 0; i < all.size(); ++i)
-        out[i].update({{"holder", all[i].name}, {"is_returned", all[i].reason == "returned"},
+        out[i].update({{"holder", all[i].name}, {"is_returned", all[i].reason == scan_verdict::returned},
             {"when", tr.format_time(all[i].scanned_at)},
             {"first_when", all[i].first_at ? tr.format_time(*all[i].first_at) : std::string()}});
     return out;

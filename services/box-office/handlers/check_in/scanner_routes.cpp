@@ -89,11 +89,12 @@ async::task<http::response> scanner_page(const context& ctx, http::request& requ
             record_scans(tx, entrance, {*form.submitted_scan});
         else if (form.submitted_scan) {
             const auto result = record_scans(tx, entrance, {*form.submitted_scan}).front();
-            if (form.submitted_scan->number && result.verdict == "in")
+            if (form.submitted_scan->number && result.verdict == scan_verdict::in)
                 out["undo"] = {
                     {"scan_id", base::to_string(result.scan_id)}, {"number", *form.submitted_scan->number}};
-            out.update({{"verdict", result.verdict}, {"is", {{result.verdict, true}}},
-                {"holder", result.name}, {"kind", result.kind}});
+            out.update(
+                {{"verdict", base::name_of(result.verdict)}, {"is", {{base::name_of(result.verdict), true}}},
+                    {"holder", result.name}, {"kind", result.kind}});
             if (result.first_at)
                 out["first"] = tr.format_time(*result.first_at) + " · " + result.first_entrance.value_or("");
         }

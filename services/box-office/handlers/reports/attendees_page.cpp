@@ -45,11 +45,9 @@ attendee_query parse_attendee_query(const http::request& request)
 {
     site::query_reader query(request);
     const attendee_query out{{query.choice<attendee_status>("status").value_or(attendee_status::registered),
-                                 query.text("bought").value_or("")},
+                                 query.choice<purchase_filter>("bought")},
         site::validate_line(query.text("q").value_or(""), "q", 100), query.offset()};
     query.reject_unread_fields();
-    if (!out.segment.bought.empty())
-        site::validate_one_of(out.segment.bought, "bought", {"yes", "no"});
     return out;
 }
 
@@ -78,9 +76,11 @@ nlohmann::json filter_chips(const site::page_translator& tr, const show& show,
     add_status(msg("No-shows"), attendee_status::no_show, has_begun);
     add_status(msg("Waitlist"), attendee_status::waitlist, count({attendee_status::waitlist}) > 0);
     if (with_purchases)
-        out["purchases"] = {{"chips",
-            {chip(msg("Bought other products"), {selected.status, "yes"}, selected.bought == "yes"),
-                chip(msg("No other purchases"), {selected.status, "no"}, selected.bought == "no")}}};
+        out["purchases"] = {
+            {"chips", {chip(msg("Bought other products"), {selected.status, purchase_filter::yes},
+                           selected.bought == purchase_filter::yes),
+                          chip(msg("No other purchases"), {selected.status, purchase_filter::no},
+                              selected.bought == purchase_filter::no)}}};
     return out;
 }
 
@@ -114,7 +114,7 @@ void add_attendee_rows(nlohmann::json& data, db::transaction& tx, const texts::l
     for (const auto& p : people)
         if (params.segment.contains(p))
             filter.people->push_back(p.user_id);
-    if (params.segment.status == attendee_status::registered && params.segment.bought.empty())
+    if (params.segment.status == attendee_status::registered && !params.segment.bought)
         filter.people->emplace_back(); // the ticket of a deleted account still admits
     auto rows = list_attendees(tx, viewer, show.show_id, filter);
     if (site::drop_extra_row(rows, attendees_per_page))
@@ -140,7 +140,7 @@ nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, cons
     };
     const site::audience_filter buyers{{{"event_buyers", base::to_string(show.show_id)}}};
     const bool with_purchases = site::find_audience(tx, viewer, buyers, site::audience_use::list).has_value();
-    if (!with_purchases && !params.segment.bought.empty())
+    if (!with_purchases && params.segment.bought)
         throw site::request_error(site::error_kind::forbidden, site::slug::forbidden,
             "The sales permission is required.", "bought");
     const auto people = list_participants(tx, show.show_id, with_purchases);
@@ -151,7 +151,8 @@ nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, cons
         {{"wide", true}, {"title", show.title}, {"header", event_header_data(ctx, viewer, show, "attendees")},
             {"path", show.staff_path() + "/people"}, {"here_query", params.at_offset(params.offset)},
             {"q", params.text}, {"status", base::name_of(params.segment.status)},
-            {"bought", params.segment.bought}, {"may_check_in", is_check_in && may_edit(site::right::sales)},
+            {"bought", params.segment.bought ? base::name_of(*params.segment.bought) : ""},
+            {"may_check_in", is_check_in && may_edit(site::right::sales)},
             {"awaits_check_in", is_open && !show.is_online && !is_check_in},
             {"may_add_guest", is_open && !show.is_for_course() && may_edit(site::right::free_access)},
             {"is_for_course", show.is_for_course() && show.is_online && !show.capacity}});

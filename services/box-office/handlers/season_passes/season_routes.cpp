@@ -81,8 +81,8 @@ async::task<http::response> render_seasons(
     bool is_new_submission = !error.empty();
     for (const auto& season : all) {
         const season_form_values stored{base::to_string(season.season_id), std::to_string(season.course_id),
-            season.title, season.term, season.covers, season.currency,
-            base::to_decimal_string(price_of_season(season)), season.is_enabled ? "on" : ""};
+            season.title, std::string(base::name_of(season.term)), std::string(base::name_of(season.covers)),
+            season.currency, base::to_decimal_string(price_of_season(season)), season.is_enabled ? "on" : ""};
         is_new_submission = is_new_submission && stored.season_id != submitted.season_id;
         data["season_passes"].push_back(season_form_data(stored, submitted, error));
         data["season_passes"].back().update({{"saved_title", season.title}, {"is_sold", season.is_enabled},
@@ -128,8 +128,9 @@ async::task<http::response> handle_save_season(
             save_season_pass(tx, viewer, by,
                 {site::validate_uuid(form_values.season_id, "season_id"),
                     site::validate_stepik_id(form_values.course_id, "course_id"), form_values.title,
-                    form_values.term, form_values.covers, form_values.currency, price.amount.parts,
-                    form_values.is_enabled == "on"});
+                    site::validate_choice<season_term>(form_values.term, "term"),
+                    site::validate_choice<season_scope>(form_values.covers, "covers"), form_values.currency,
+                    price.amount.parts, form_values.is_enabled == "on"});
         }));
     if (!error.empty())
         co_return co_await render_seasons(ctx, viewer, form_values, error);
@@ -156,8 +157,8 @@ async::task<http::response> put_season_route(
     desired.season_id = site::path_uuid(request, "season_id");
     desired.course_id = site::validate_id(body.integer("course_id"), "course_id");
     desired.title = body.text("title");
-    desired.term = body.text("term");
-    desired.covers = body.optional_text("covers").value_or("course");
+    desired.term = body.choice<season_term>("term");
+    desired.covers = body.optional_choice<season_scope>("covers").value_or(season_scope::course);
     desired.currency = body.text("currency");
     const auto price = base::parse_money(body.text("amount"), parse_season_currency(desired.currency));
     if (!price)
@@ -195,7 +196,7 @@ void add_season_offers_data(
         data["season_passes"].push_back(
             {{"season_id", base::to_string(offer.season_id)}, {"season_title", offer.title},
                 {"can_renew", offer.can_renew}, {"season_about", offer.description},
-                {"is_year", offer.term == "year"}, {"is_on_sale", offer.is_on_sale},
+                {"is_year", offer.term == season_term::year}, {"is_on_sale", offer.is_on_sale},
                 {"season_price", base::format_money(price_of_season(offer), tr.language())},
                 {"held_until", offer.held_until ? tr.format_last_day(*offer.held_until) : std::string()}});
 }

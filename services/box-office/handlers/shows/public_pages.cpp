@@ -110,7 +110,7 @@ nlohmann::json offer_data(
         {"price", format_price(tr, offer)}, {"currency", offer.currency},
         {"decimal", base::to_decimal_string(price_of_offer(offer))}, {"is_sold_out", is_sold_out(offer)},
         {"choice_path", show.path() + "?ticket_type=" + id + query_suffix}};
-    out["gives"] = show.is_live ? describe_admission(tr, !show.is_online && offer.admits_to != "stream",
+    out["gives"] = show.is_live ? describe_admission(tr, !show.is_online && takes_seat(offer.admits_to),
                                       offer.recording_days)
                                 : "";
     if (offer.seats_left > 0)

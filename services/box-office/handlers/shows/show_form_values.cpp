@@ -2,6 +2,7 @@
 
 #include "coursegate/base/text.hpp"
 #include "coursegate/input/number.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/money_input.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/validation.hpp"
@@ -75,9 +76,10 @@ show_form_values to_form_values(const show& show, const std::vector<ticket_type>
         show.is_online ? (show.is_live ? "stream" : "online") : (show.is_live ? "hall_and_stream" : "hall");
     const auto start = site::to_time_input(show.starts_at, show.time_zone);
     show_form_values out{std::to_string(show.version), std::to_string(show.course_id), show.title,
-        show.description, start.local, start.repeat, show.time_zone,
+        show.description, start.local, start.repeat_text(), show.time_zone,
         std::to_string((show.ends_at - show.starts_at) / std::chrono::minutes(1)), where, show.venue,
-        show.join_url, number(show.capacity), show.audience, {}, number(show.recording_days), show.host};
+        show.join_url, number(show.capacity), std::string(base::name_of(show.audience)), {},
+        number(show.recording_days), show.host};
     for (const auto& type : ticket_types) {
         if (!type.is_enabled)
             continue;
@@ -85,8 +87,9 @@ show_form_values to_form_values(const show& show, const std::vector<ticket_type>
         auto amount = base::to_decimal_string({type.amount, base::parse_currency(type.currency).value()});
         if (amount.ends_with(".00"))
             amount.resize(amount.size() - 3);
-        out.ticket_types.push_back({base::to_string(type.ticket_type_id), type.title, amount,
-            number(type.capacity), {}, type.admits_to, number(type.recording_days)});
+        out.ticket_types.push_back(
+            {base::to_string(type.ticket_type_id), type.title, amount, number(type.capacity), {},
+                std::string(base::name_of(type.admits_to)), number(type.recording_days)});
     }
     return out;
 }
@@ -112,7 +115,7 @@ show_input parse_show_form(const show_form_values& form_values, std::vector<std:
     show.host = form_values.host;
     show.join_url = form_values.join_url;
     show.capacity = parse_capacity(form_values.capacity, "capacity");
-    show.audience = form_values.audience;
+    show.audience = site::validate_choice<show_audience>(form_values.audience, "audience");
     for (std::size_t row = 0; row < form_values.ticket_types.size() && !show.is_for_course(); ++row) {
         const auto& fields = form_values.ticket_types[row];
         if (!fields.remove.empty() || base::trimmed(fields.title + fields.amount + fields.capacity).empty())
@@ -120,7 +123,7 @@ show_input parse_show_form(const show_form_values& form_values, std::vector<std:
         const auto currency = base::parse_currency(form_values.currency);
         if (!currency)
             throw site::invalid("currency", "Unsupported currency.");
-        const bool is_free_webinar = form_values.where == "stream" && fields.ticket_type_id.empty() &&
+        const bool is_free_webinar = show.is_online && show.is_live && fields.ticket_type_id.empty() &&
                                      base::trimmed(fields.amount).empty();
         if (base::trimmed(fields.amount).empty() && !is_free_webinar)
             throw site::validation_error(
@@ -137,7 +140,8 @@ show_input parse_show_form(const show_form_values& form_values, std::vector<std:
                     .amount.parts;
         type.capacity = parse_capacity(fields.capacity, ticket_type_input_name(row, "capacity"));
         if (!fields.admits_to.empty())
-            type.admits_to = fields.admits_to;
+            type.admits_to = site::validate_choice<admission_scope>(
+                fields.admits_to, ticket_type_input_name(row, "admits_to"));
         if (show.is_live)
             type.recording_days =
                 parse_recording_days(fields.recording_days, ticket_type_input_name(row, "recording_days"));

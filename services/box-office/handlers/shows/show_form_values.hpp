@@ -37,7 +37,10 @@ struct show_form_values
     std::string copy_of{};      // the show whose poster a duplicate gets
     std::string opens_studio{}; // not empty: the author came by "New webinar", and is about to stream
 
-    site::time_input start() const { return {starts_at, time_zone, repeat}; }
+    site::time_input start() const
+    {
+        return {starts_at, time_zone, base::find_enum<site::time_occurrence>(repeat)};
+    }
 };
 BOOST_DESCRIBE_STRUCT(show_form_values, (),
     (version, course_id, title, description, starts_at, repeat, time_zone, minutes, where, venue, join_url,

@@ -68,7 +68,7 @@ ticket_type parse_ticket_type(site::body_reader& body)
         throw site::invalid(body.field_path("amount"), "Enter an amount such as 1500 or 1500.50.");
     out.amount = price->parts;
     out.capacity = body.optional_integer("capacity", 1, max_capacity);
-    out.admits_to = body.optional_text("admits_to").value_or(out.admits_to);
+    out.admits_to = body.optional_choice<admission_scope>("admits_to").value_or(out.admits_to);
     out.recording_days = body.optional_integer("recording_days", 0, max_recording_days);
     body.reject_unread_fields();
     return out;
@@ -96,7 +96,7 @@ show_input parse_show_input(const http::request& request, site::image_body uploa
     show.venue = body.optional_text("venue").value_or("");
     show.join_url = body.optional_text("join_url").value_or("");
     show.capacity = body.optional_integer("capacity", 1, max_capacity);
-    show.audience = body.optional_text("audience").value_or("tickets");
+    show.audience = body.optional_choice<show_audience>("audience").value_or(show_audience::tickets);
     show.state = site::validate_choice_among(
         body.optional_text("state").value_or("draft"), "state", editable_show_states);
     out.version = body.optional_integer("version", 0, 1'000'000'000);

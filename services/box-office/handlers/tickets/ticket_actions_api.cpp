@@ -20,7 +20,8 @@ site::stored_response ticket_response(const ticket& ticket)
     return site::json_response(200,
         {{"ticket_id", site::json_of(ticket.ticket_id)}, {"show_id", site::json_of(ticket.show_id)},
             {"number", ticket.number}, {"name", ticket.holder_name}, {"state", site::json_of(ticket.state)},
-            {"has_pending_transfer", ticket.has_pending_transfer}, {"request", ticket.request}});
+            {"has_pending_transfer", ticket.has_pending_transfer},
+            {"request", site::json_of(ticket.request)}});
 }
 
 // Runs `action` on the caller's ticket of the path, and responds with its result.

@@ -33,15 +33,14 @@ async::task<http::response> handle_calendar_link_form(
     auto f = site::submitted_form(request);
     const auto action = f.text("what");
     f.reject_unread_fields();
-    site::validate_one_of(action, "what", {"renew", "off"});
-    const bool is_delegated_session = co_await ctx.db.read_once([&](db::transaction& tx) {
-        return action == "renew" && is_author_issued_session(tx, viewer.session_id);
-    });
+    const bool renews = site::validate_one_of(action, "what", {"renew", "off"}) == "renew";
+    const bool is_delegated_session = co_await ctx.db.read_once(
+        [&](db::transaction& tx) { return renews && is_author_issued_session(tx, viewer.session_id); });
     if (is_delegated_session) // the URL would outlive the session, and reveal other authors' shows to the author who issued it
         co_return redirect_to_sign_in_setup("/tickets");
     const auto by = viewer.as_actor(request);
     const auto address = co_await ctx.db.transact([&](db::transaction& tx) {
-        if (action == "renew")
+        if (renews)
             return renew_calendar_link(ctx, tx, by, viewer);
         set_calendar_link(tx, by, viewer.user_id, "");
         return std::string();
@@ -49,8 +48,7 @@ async::task<http::response> handle_calendar_link_form(
     if (address.empty())
         co_return http::response::redirect("/tickets");
     const auto webcal = "webcal" + address.substr(base::split_url(address).scheme.size());
-    const nlohmann::json data{{"address", address}, {"webcal", webcal},
-        {"in_app", viewer.auth.signed_in_by == "mini_app"},
+    const nlohmann::json data{{"address", address}, {"webcal", webcal}, {"in_app", viewer.is_in_mini_app()},
         {"google", "https://calendar.google.com/calendar/render?cid=" + base::percent_encode(webcal)}};
     co_return site::to_response(ctx.pages.render_content("ticket_calendar", data, site::reader_of(viewer)));
 }

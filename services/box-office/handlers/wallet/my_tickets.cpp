@@ -57,7 +57,7 @@ nlohmann::json ticket_card_data(
         {"has_pending_transfer", ticket.has_pending_transfer}, {"can_transfer", ticket.can_transfer},
         {"can_return", ticket.can_return}});
     if (ticket.state == ticket_state::valid)
-        out["request"][ticket.request] = true;
+        out["request"][std::string(base::name_of(ticket.request))] = true;
     if (!own.code.empty() && ticket.has_entrance)
         out["qr"] = ticket_qr_data(ctx, own.code);
     return out;

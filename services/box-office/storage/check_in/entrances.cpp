@@ -135,7 +135,7 @@ check_in_report load_check_in_report(db::transaction& tx, const base::uuid& show
     for (const auto& counts : out.by_entrance)
         out.checked_in += counts.checked_in;
     for (auto& entry : db::read_all<invalid_entry>(tx.exec(select_invalid_entries, show_id, with_names)))
-        (entry.reason == "duplicate" ? out.duplicates : out.invalid).push_back(std::move(entry));
+        (entry.reason == scan_verdict::duplicate ? out.duplicates : out.invalid).push_back(std::move(entry));
     return out;
 }
 

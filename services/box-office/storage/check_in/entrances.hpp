@@ -75,7 +75,7 @@ struct invalid_entry
     int number = 0;
     std::string name; // empty: the reader may not know it, or there is none
     std::string kind;
-    std::string reason; // double, returned, replaced
+    scan_verdict reason = scan_verdict::duplicate; // or returned, or replaced
     base::time_point scanned_at{};
     std::string entrance;
     std::optional<base::time_point> first_at{}; // of a duplicate: the ticket's first entry of that day

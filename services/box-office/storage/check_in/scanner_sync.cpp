@@ -71,7 +71,7 @@ scan_result record_scan(db::transaction& tx, const entrance& entrance, const sca
     if (scan.is_undone) {
         for (const auto& row : tx.exec(undo_manual_scan, entrance.entrance_id, scan.scan_id))
             audit_manual_scan(tx, entrance, "ticket.undo_check_in", row);
-        return {scan.scan_id, "undone"};
+        return {scan.scan_id, scan_verdict::undone};
     }
     const auto code = parse_ticket_code(scan.code);
     const auto rows = tx.exec(insert_scan, entrance.entrance_id, scan.scan_id,
@@ -79,7 +79,7 @@ scan_result record_scan(db::transaction& tx, const entrance& entrance, const sca
         scan.number ? std::nullopt : std::optional<int>(code->issue), scan.is_admitted, scan.scanned_at,
         entrance.shows_attendee_names);
     if (rows.empty())
-        return {scan.scan_id, "unknown"};
+        return {scan.scan_id, scan_verdict::unknown};
     if (scan.number && db::get<bool>(rows[0], "is_new_entry"))
         audit_manual_scan(tx, entrance, "ticket.check_in", rows[0]);
     return db::read<scan_result>(rows[0]);
@@ -116,14 +116,15 @@ std::vector<scan_result> record_scans(
     std::vector<scan_result> out;
     std::vector<std::int64_t> numbers;
     for (const auto& scan : scans) {
-        out.push_back({scan.scan_id,
-            scan.number ? "" : code_rejection_reason(scan.code, keys, show_number, ticket_types)});
-        if (out.back().verdict.empty())
+        const auto rejection =
+            scan.number ? std::nullopt : code_rejection_reason(scan.code, keys, show_number, ticket_types);
+        out.push_back({scan.scan_id, rejection.value_or(scan_verdict::in)});
+        if (!rejection)
             numbers.push_back(scan.number ? *scan.number : parse_ticket_code(scan.code).value().ticket);
     }
     tx.exec(lock_scanned_tickets, entrance.show_id, numbers);
     for (std::size_t i = 0; i < scans.size(); ++i)
-        if (out[i].verdict.empty())
+        if (out[i].verdict == scan_verdict::in) // so far; the ticket's row decides
             out[i] = record_scan(tx, entrance, scans[i]);
     return out;
 }

@@ -48,8 +48,7 @@ struct scan
 struct scan_result
 {
     base::uuid scan_id{};
-    // Stored: in, double, returned, replaced, undone. Not stored: garbage, forged, other_show, stream_only, unknown.
-    std::string verdict;
+    scan_verdict verdict = scan_verdict::unknown;
     std::string name{};
     std::string kind{};
     std::optional<base::time_point> first_at{}; // the ticket's earliest other entry of that day

@@ -21,7 +21,7 @@ constexpr int reminder_batch_size = 200;
 struct pending_reminder
 {
     base::uuid show_id{};
-    std::string step;
+    reminder_step step{};
 };
 BOOST_DESCRIBE_STRUCT(pending_reminder, (), (show_id, step))
 
@@ -73,7 +73,7 @@ constexpr db::statement copy_reminders{"tickets.copy_reminders", R"(
 constexpr db::statement delete_reminders_of{
     "tickets.delete_reminders_of", "delete from tickets.reminders where user_id = $1"};
 
-void send_reminder(db::transaction& tx, const base::keyring& keys, const show& show, const std::string& step,
+void send_reminder(db::transaction& tx, const base::keyring& keys, const show& show, reminder_step step,
     const reminder_recipient& who)
 {
     auto notification = reminder_notification(show, step, who, base::now());

@@ -2,11 +2,16 @@
 
 #include "storage/reports/attendees.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 
 namespace coursegate::box_office {
+
+// The grouping of a row of select_revenue.
+BOOST_DEFINE_ENUM_CLASS(revenue_list, totals, days, sources)
+
 namespace {
 
 constexpr std::size_t max_sources_shown = 50; // anyone can invent a value for ?from=
@@ -65,10 +70,10 @@ show_analytics load_show_analytics(db::transaction& tx, const show& show)
     if (out.free && show.capacity) // the ticket types and the pass share the show's seats
         out.free = std::clamp(*show.capacity - taken - out.season_pass_tickets, 0, *out.free);
     for (const auto& row : tx.exec(select_revenue, show.show_id, show.time_zone)) {
-        const auto list = db::get<std::string>(row, "list");
-        (list == "days"         ? out.days
-            : list == "sources" ? out.sources
-                                : out.totals)
+        const auto list = db::get<revenue_list>(row, "list");
+        (list == revenue_list::days         ? out.days
+            : list == revenue_list::sources ? out.sources
+                                            : out.totals)
             .push_back(db::read<revenue_row>(row));
     }
     out.sources.resize(std::min(out.sources.size(), max_sources_shown));

@@ -1,10 +1,14 @@
 #include "storage/reports/funnel.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/rows.hpp"
 
 #include <algorithm>
 
 namespace coursegate::box_office {
+
+// The members of funnel_figures that select_funnel_revenue fills.
+BOOST_DEFINE_ENUM_CLASS(revenue_kind, tickets, tips, products, offered)
 
 BOOST_DESCRIBE_STRUCT(funnel_counts, (), (clicked, registered, attended, bought, bought_without_attending))
 BOOST_DESCRIBE_STRUCT(event_source, (), (title, note, path, event_starts_at, clicks, seats))
@@ -75,11 +79,11 @@ funnel_figures load_funnel_figures(
     funnel_figures out{
         std::move(title), db::read<funnel_counts>(tx.exec(select_funnel_counts, show_id, with_purchases)[0])};
     for (const auto& row : tx.exec(select_funnel_revenue, show_id, with_purchases)) {
-        const auto name = db::get<std::string>(row, "part");
-        auto& part = name == "tickets"    ? out.tickets
-                     : name == "tips"     ? out.tips
-                     : name == "products" ? out.products
-                                          : out.offered;
+        const auto kind = db::get<revenue_kind>(row, "part");
+        auto& part = kind == revenue_kind::tickets    ? out.tickets
+                     : kind == revenue_kind::tips     ? out.tips
+                     : kind == revenue_kind::products ? out.products
+                                                      : out.offered;
         part.orders += db::get<int>(row, "orders");
         part.sums.push_back(read_revenue(row));
     }

@@ -102,7 +102,7 @@ season_pass save_season_pass(
         throw site::not_found("Course not found.", "course_id");
     tx.exec(lock_seasons_of_course, desired.course_id);
     normalize_season(desired);
-    if (desired.covers == "seller")
+    if (desired.covers == season_scope::seller)
         require_seller_permission(rights,
             db::column<std::int64_t>(tx.exec(select_courses_of_seller, desired.course_id), "course_id"));
     auto before = find_season_pass(tx, desired.season_id);

@@ -35,7 +35,7 @@ struct season_offer
     base::uuid season_id{};
     std::string title;
     std::string description; // a sentence in the author's language
-    std::string term;
+    season_term term = season_term::month;
     std::string currency;
     std::int64_t amount = 0;
     bool is_on_sale = false;

@@ -36,7 +36,7 @@ struct ticket_offer
     std::optional<base::uuid> open_order_id{};        // the visitor's unpaid order, or offer of the waitlist
     std::optional<base::time_point> reserved_until{}; // if that order holds seats
     std::optional<int> waitlist_position{};
-    std::string admits_to;
+    admission_scope admits_to = admission_scope::both;
     std::optional<int> recording_days{}; // nullopt: the ticket has no stream
 };
 BOOST_DESCRIBE_STRUCT(ticket_offer, (),

@@ -37,7 +37,7 @@ constexpr db::statement delete_delivery{
 
 } // namespace
 
-void queue_delivery(db::transaction& tx, const std::string& deduplication_key, const std::string& occasion,
+void queue_delivery(db::transaction& tx, const std::string& deduplication_key, delivery_occasion occasion,
     const std::vector<ticket>& tickets)
 {
     std::vector<base::uuid> ids;

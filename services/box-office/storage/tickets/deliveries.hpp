@@ -17,7 +17,7 @@ namespace coursegate::box_office {
 
 inline constexpr const char* deliveries_topic = "tickets.deliveries"; // for pool::on_commit
 
-void queue_delivery(db::transaction& tx, const std::string& deduplication_key, const std::string& occasion,
+void queue_delivery(db::transaction& tx, const std::string& deduplication_key, delivery_occasion occasion,
     const std::vector<ticket>& tickets);
 
 // Returns the fact of the first delivery, and moves it to the end, so that one that fails blocks no other.

@@ -4,11 +4,17 @@
 #include "storage/tickets/returns.hpp"
 #include "storage/tickets/ticket_rows.hpp"
 
+#include "coursegate/base/enums.hpp"
+
 #include <map>
 #include <tuple>
 #include <utility>
 
 namespace coursegate::box_office {
+
+// What the SQL function reconcile_order() has done to a ticket.
+BOOST_DEFINE_ENUM_CLASS(ticket_change, made, restored, returned)
+
 namespace {
 
 constexpr db::statement select_unreconciled_of_buyer{"tickets.select_unreconciled_of_buyer", R"(
@@ -33,12 +39,12 @@ constexpr db::statement call_reconcile_order{"tickets.call_reconcile_order", R"(
 void reconcile_order(db::transaction& tx, const base::keyring& keys, const base::uuid& order_id)
 {
     // One notification for each person, show and type of change.
-    std::map<std::tuple<base::uuid, base::uuid, std::string>, std::vector<ticket>> changes;
+    std::map<std::tuple<base::uuid, base::uuid, ticket_change>, std::vector<ticket>> changes;
     bool is_refund_due = false;
     for (const auto& row : tx.exec(call_reconcile_order, order_id)) {
         auto ticket = find_ticket(tx, db::get<base::uuid>(row, "changed")).value();
-        const auto change = db::get<std::string>(row, "what");
-        if (change == "returned" && ticket.is_cancelled)
+        const auto change = db::get<ticket_change>(row, "what");
+        if (change == ticket_change::returned && ticket.is_cancelled)
         { // attendees know of the cancellation, and billing notifies them of the refund
             if (!std::exchange(is_refund_due, true))
                 publish_goods_returned(tx, ticket.course_id);
@@ -48,15 +54,17 @@ void reconcile_order(db::transaction& tx, const base::keyring& keys, const base:
     }
     for (const auto& [key, changed] : changes) {
         const auto& [holder_id, show_id, change] = key;
-        if (change == "returned") {
+        if (change == ticket_change::returned) {
             notify_tickets_returned(tx, changed);
             continue;
         }
         ensure_signing_key(tx, keys);
-        const auto occasion_id = change == "made" ? show_id : base::new_uuid();
+        const bool is_new = change == ticket_change::made;
+        const auto occasion = is_new ? delivery_occasion::made : delivery_occasion::restored;
         queue_delivery(tx,
-            "tickets/" + base::to_string(order_id) + "/" + change + "/" + base::to_string(occasion_id),
-            change, changed);
+            "tickets/" + base::to_string(order_id) + "/" + std::string(base::name_of(occasion)) + "/" +
+                base::to_string(is_new ? show_id : base::new_uuid()),
+            occasion, changed);
     }
 }
 

@@ -83,7 +83,7 @@ std::optional<refund_policy> find_refund_policy(db::transaction& tx, const base:
 
 void request_refund_approval(db::transaction& tx, const ticket& ticket)
 {
-    tx.exec(update_request, ticket.ticket_id, "requested");
+    tx.exec(update_request, ticket.ticket_id, refund_request_state::requested);
     for (const auto& user_id :
         db::column<base::uuid>(tx.exec(select_refund_approvers, ticket.course_id, ticket.show_id), "user_id"))
     {
@@ -116,7 +116,8 @@ ticket return_ticket(db::transaction& tx, const base::keyring& keys, const site:
     // Reconcile first: a unit that the seller has just refunded must not be counted as this one.
     reconcile_order(tx, keys, load_own_ticket(tx, ticket_id, holder_id).order_id);
     auto ticket = lock_own_ticket(tx, ticket_id, holder_id);
-    if (ticket.state == ticket_state::returned || (is_request && ticket.request == "requested"))
+    if (ticket.state == ticket_state::returned ||
+        (is_request && ticket.request == refund_request_state::requested))
         return ticket;
     const auto terms = load_refund_terms(tx, ticket);
     validate_return(terms, amount, is_request);
@@ -158,7 +159,7 @@ void decide_refund_request(db::transaction& tx, const base::keyring& keys, const
             notify_tickets_returned(tx, {ticket});
         return;
     }
-    tx.exec(update_request, ticket_id, "declined");
+    tx.exec(update_request, ticket_id, refund_request_state::declined);
     if (ticket.holder_id)
         outbox::add(tx, "box-office", refund_declined_notification(ticket));
 }

@@ -73,7 +73,7 @@ std::optional<ticket> accept_transfer(
     auto accepted = find_ticket(tx, ticket->ticket_id);
     const auto completed = transfer_completed_notification(*ticket);
     outbox::add(tx, "box-office", completed);
-    queue_delivery(tx, completed.deduplication_key, "transferred", {*ticket});
+    queue_delivery(tx, completed.deduplication_key, delivery_occasion::transferred, {*ticket});
     audit_ticket(tx, by, "ticket.transfer", *ticket);
     return accepted;
 }

@@ -62,12 +62,17 @@ std::string task_status_text(const site::page_translator& tr, const task& task, 
 
 std::string lease_outcome_text(const site::page_translator& tr, const past_lease& lease)
 {
-    if (lease.outcome == "done")
+    switch (lease.outcome) {
+    case lease_outcome::done:
         return tr.text(msg("done"));
-    if (lease.outcome == "failed")
+    case lease_outcome::failed:
         return tr.text(msg("review not completed"));
-    return lease.outcome == "expired" ? tr.text(msg("timed out"))
-                                      : tr.text(msg("cancelled, not counted toward the limit"));
+    case lease_outcome::expired:
+        return tr.text(msg("timed out"));
+    case lease_outcome::cancelled:
+        break;
+    }
+    return tr.text(msg("cancelled, not counted toward the limit"));
 }
 
 // `result_text`: a result that was rejected, to fill the form in again.

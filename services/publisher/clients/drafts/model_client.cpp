@@ -61,10 +61,10 @@ model_response parse_model_response(const nlohmann::json& body)
     if (const auto image = base::from_base64(string_at_pointer(body, "/data/0/b64_json")))
         out.content += *image;
 
-    if (finish_reason == "refusal" || finish_reason == "content_filter" ||
+    if (finish_reason == "refusal" || finish_reason == "content_filter" || // provider's word
         !string_at_pointer(body, "/choices/0/message/refusal").empty())
         out.outcome = model_response::refusal;
-    else if (finish_reason == "length" || finish_reason == "max_tokens")
+    else if (finish_reason == "length" || finish_reason == "max_tokens") // provider's word
         out.outcome = model_response::truncated;
     else if (finish_reason.empty() && out.content.empty())
         out.outcome = model_response::lost;

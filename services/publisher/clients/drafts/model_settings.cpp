@@ -16,9 +16,9 @@ model_settings read_model_settings(runtime::environment& env)
         "");
     out.text.key = env.secret("MODEL_KEY", "API key for MODEL_URL, if required", false);
     out.text.name = env.text("MODEL_NAME", "name of the model at MODEL_URL", "");
-    const auto kind =
+    const auto api_type =
         env.text("MODEL_API_TYPE", "API type of MODEL_URL: openai (Chat Completions) or anthropic", "openai");
-    out.text.is_anthropic = kind == "anthropic";
+    out.text.is_anthropic = api_type == "anthropic";
     out.tokens_a_day = env.integer("MODEL_MAX_TOKENS_PER_DAY",
         "token quota for all drafts per 24 hours; each author can use half of what other authors have "
         "not used",
@@ -30,7 +30,7 @@ model_settings read_model_settings(runtime::environment& env)
     out.image.key = env.secret("MODEL_IMAGE_KEY", "API key for MODEL_IMAGE_URL", false);
 
     constexpr std::array api_types{"openai", "anthropic"};
-    if (std::ranges::find(api_types, kind) == api_types.end())
+    if (std::ranges::find(api_types, api_type) == api_types.end())
         env.add_error(fmt::format("MODEL_API_TYPE must be {}", fmt::join(api_types, " or ")));
     if (!out.text.url.empty() && out.text.name.empty())
         env.add_error("MODEL_NAME is required when MODEL_URL is set");

@@ -36,7 +36,7 @@ std::string redact_contacts(std::string_view user_text)
 
 nlohmann::json subject_json(const draft_input& input)
 {
-    return {{"kind", input.subject.kind}, {"title", redact_contacts(input.subject.title)},
+    return {{"kind", base::name_of(input.subject.kind)}, {"title", redact_contacts(input.subject.title)},
         {"description", redact_contacts(input.description)}, {"prompt", redact_contacts(input.prompt)}};
 }
 

@@ -183,16 +183,13 @@ std::vector<text_finding> find_contradictions(
     using namespace std::chrono;
     std::vector<text_finding> out;
     std::set<std::string> reported{""};
-    const auto add = [&](const std::string& rule, std::string_view source_text) {
-        const auto sentence = rule == "wrong_price"
-                                  ? texts::msg("“{found}” does not match the current price.")
-                                  : texts::msg("“{found}” does not match the start of the event.");
+    const auto add = [&](text_rule rule, std::string_view source_text) {
         if (const auto excerpt = input::clean_text(source_text); reported.insert(excerpt).second)
-            out.push_back({rule, excerpt, {sentence, {{"found", excerpt}}}});
+            out.push_back({rule, excerpt, {message_for_rule(rule, true), {{"found", excerpt}}}});
     };
     const auto tokens = split_prose(prose);
     for (std::size_t i = 1; i + 1 < tokens.size() && !facts.prices.empty(); ++i)
-        add("wrong_price", wrong_price_at(tokens[i - 1], tokens[i], tokens[i + 1], facts));
+        add(text_rule::wrong_price, wrong_price_at(tokens[i - 1], tokens[i], tokens[i + 1], facts));
     if (!facts.starts_at || *facts.starts_at <= published_at)
         return out;
     const auto local = [&](base::time_point time) {
@@ -200,9 +197,9 @@ std::vector<text_finding> find_contradictions(
     };
     const auto start = local(*facts.starts_at), now = local(published_at);
     for (std::size_t i = 1; i + 1 < tokens.size(); ++i)
-        add("wrong_date",
+        add(text_rule::wrong_date,
             wrong_day_at(tokens[i - 1], tokens[i], tokens[i + 1], floor<days>(start), floor<days>(now)));
-    add("wrong_date", wrong_time_in(tokens, start - floor<days>(start)));
+    add(text_rule::wrong_date, wrong_time_in(tokens, start - floor<days>(start)));
     return out;
 }
 

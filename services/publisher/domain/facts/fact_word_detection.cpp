@@ -13,22 +13,22 @@ namespace {
 
 struct word_list
 {
-    std::string_view rule;
+    text_rule rule;
     bool is_certain;
     // A * stands for any ending. Apostrophes, hyphens and the blanks of a phrase are left out.
     const char* words;
 };
 
 constexpr std::array<word_list, 9> word_lists{{
-    {"currency", true,
+    {text_rule::currency, true,
         "rouble roubles ruble rubles dollar dollars euro euros hryvn* bucks cents usd eur uah rur usdt xtr btc gbp "
         "bitcoin* toncoin* руб рубль рубля рублю рублем рубле рубли рублей рублям* рублях рублик* рублі рублів "
         "доллар* долар* бакс баксов баксів евро євро грн гривн* гривен* копейк* копеек копійк* копійок тенге "
         "биткоин* біткоїн* rubley"},
-    {"currency", false,
+    {text_rule::currency, false,
         "rub ton cent pound pounds quid buck tenner fiver penny yuan stars звезд звезды зірок зірки центов центів "
         "фунт* юан* злоты* злотих полтинник* полтос* стольник* сотку сотка червонец"},
-    {"date", true,
+    {text_rule::date, true,
         "january february april june july august september october november december feb apr aug sept nov "
         "monday* tuesday* wednesday* thursday* friday* saturday* sunday* today todays tonight* tomorrow* tmrw "
         "yesterday* weekend* "
@@ -40,7 +40,7 @@ constexpr std::array<word_list, 9> word_lists{{
         "листопада листопаді листопадов* грудень грудня грудні груднев* понеділ* вівтор* середа середу середи "
         "середі четвер четверга субот* неділ* сьогодні* завтрашн* післязавтра* позавтра* вчора* учора* "
         "zavtra segodnya"},
-    {"date", false,
+    {text_rule::date, false,
         "may march jan mar jun jul sep oct dec mon tue tues wed thu thur thurs fri sat sun noon midnight oclock "
         "morning* evening* pm hour hours minute minutes days week weeks weekly month months monthly year years "
         "yearly annual* fortnight christmas easter spring summer autumn winter deadline* "
@@ -51,11 +51,11 @@ constexpr std::array<word_list, 9> word_lists{{
         "год года году лет выходные выходных выходным весной летом осенью зимой рождеств* новогодн* "
         "дедлайн* лютий лютому листопад опівдні опівночі ранку вранці зранку вечора ввечері увечері годин* "
         "хвилин* днів тиждень тижн* місяц* щомісяця рік року років вихідні вихідних навесні влітку восени взимку"},
-    {"address", true, "http https www mailto"},
-    {"address", false,
+    {text_rule::address, true, "http https www mailto"},
+    {text_rule::address, false,
         "com org ru ua рф online offline street avenue zoom moscow kyiv kiev london "
         "онлайн офлайн оффлайн улиц* ул проспект* вулиц* вул москв* петербург* киев* київ* києв* львов* львів*"},
-    {"number", false,
+    {text_rule::number, false,
         "zero one two three four five six seven eight nine ten eleven* twelve twelfth thirt* fourt* fift* sixt* "
         "sevent* eight* ninet* ninth tenth twent* forty* fortieth hundred* thousand* million* billion* dozen* half "
         "quarter twice double triple first second third single couple pair grand "
@@ -71,7 +71,7 @@ constexpr std::array<word_list, 9> word_lists{{
         "вісім* одинадцят* дванадцят* тринадцят* пятнадцят* шістнадцят* двадцят* тридцят* шост* двіст* тисяч* "
         "пятсот пятдесят* пята пяте пятій сімох сімсот* тисячі тисячу півсотн* півтисяч* півгодин* півроку "
         "тис мільйон* півтор* півціни удвічі вдвічі утричі втричі перш* другий другого друге єдин*"},
-    {"promise", false,
+    {text_rule::promise, false,
         "free freebie* gratis complimentary last final guarantee* discount* sale percent* cheap* bonus* gift* "
         "refund* moneyback cashback promo* coupon* instalment* installment* lifetime forever unlimited limited "
         "certificate* diploma* cancelled canceled postponed rescheduled sold "
@@ -80,7 +80,7 @@ constexpr std::array<word_list, 9> word_lists{{
         "бесплатн* даром задаром халяв* безвозмезд* последн* гарант* скидк* скидок скидочн* распродаж* акци* "
         "процент* дешев* бонус* подар* возврат* вернем кешбэк* кэшбэк* промокод* купон* рассрочк* навсегда "
         "бессрочн* пожизнен* сертификат* диплом* трудоустр* отменен* отменя* перенес* перенос* распродан* подорожа*"},
-    {"promise", false,
+    {text_rule::promise, false,
         "безкоштовн* безплатн* безоплатн* задарма останн* знижк* знижок розпрод* акці* відсот* подарун* "
         "поверненн* повернемо розстроч* назавжди безстроков* довічн* сертифікат* працевлашт* скасов* "
         "місць закінчуються обмежено обмежена обмежені вхідвільн* вільнийвхід безоплати подорожч*"},

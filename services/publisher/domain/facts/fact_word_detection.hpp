@@ -1,6 +1,8 @@
 // The words that state a fact, in English, Russian and Ukrainian.
 #pragma once
 
+#include "domain/facts/text_validation.hpp"
+
 #include <cstddef>
 #include <optional>
 #include <string>
@@ -10,7 +12,7 @@ namespace coursegate::publisher {
 
 struct fact_word
 {
-    std::string_view rule;   // as in text_finding
+    text_rule rule{};
     bool is_certain = false; // false: the word has a harmless use, too
     std::size_t matched = 0; // letters of the word that the list spells out; the rest is an ending
 };

@@ -35,17 +35,24 @@ std::string map_first_character(std::string_view text, char32_t (*change)(char32
 
 std::string format_access_term(const post_facts& facts, const texts::localizer& localizer)
 {
-    if (facts.term == "days")
-        return localizer.plural(msg("for {n} day"), msg("for {n} days"), facts.days);
-    // The end is a midnight in the seller's zone, which is unknown here. Twelve hours earlier, UTC has the last day.
-    if (facts.until)
-        return localizer.text(
-            msg("until {day}"), {{"day", localizer.format_day(*facts.until - std::chrono::hours(12))}});
-    if (facts.term == "forever")
+    const auto term = facts.known_term();
+    if (!term)
+        return "";
+    switch (*term) {
+    case access_term::forever:
         return localizer.text(msg("with no time limit"));
-    return facts.term.empty()
-               ? ""
-               : localizer.text(facts.term == "month" ? msg("for a month") : msg("for a year"));
+    case access_term::days:
+        return localizer.plural(msg("for {n} day"), msg("for {n} days"), facts.days);
+    case access_term::month:
+        return localizer.text(msg("for a month"));
+    case access_term::year:
+        return localizer.text(msg("for a year"));
+    case access_term::until:
+        break;
+    }
+    // The end is a midnight in the seller's zone, which is unknown here. Twelve hours earlier, UTC has the last day.
+    const auto last_day = localizer.format_day(facts.until.value() - std::chrono::hours(12));
+    return localizer.text(msg("until {day}"), {{"day", last_day}});
 }
 
 std::string format_price(const post_facts& facts, const texts::localizer& localizer)
@@ -58,9 +65,10 @@ std::string format_price(const post_facts& facts, const texts::localizer& locali
     }
     if (facts.is_lowest_price)
         return localizer.text(msg("from {price}"), {{"price", out}});
-    if (facts.term == "month")
+    if (facts.known_term() == access_term::month)
         return localizer.text(msg("{price} a month"), {{"price", out}});
-    return facts.term == "year" ? localizer.text(msg("{price} a year"), {{"price", out}}) : out;
+    return facts.known_term() == access_term::year ? localizer.text(msg("{price} a year"), {{"price", out}})
+                                                   : out;
 }
 
 std::string format_seats_left(const post_facts& facts, const texts::localizer& localizer)
@@ -166,13 +174,13 @@ std::vector<placeholder> placeholders_of(
         out.push_back({"venue",
             facts.is_online ? localizer.text(msg("Online")) : sanitize_line(facts.place, max_value_length)});
     }
-    if (facts.kind != "lesson" && facts.has_subject()) {
+    if (facts.kind != subject_type::lesson && facts.has_subject()) {
         const auto description = site::render_message(description_lines(facts)).plain;
         out.push_back({"description", sanitize_line(description, max_value_length)});
         out.push_back({"price", format_price(facts, localizer)});
         out.push_back({"seats_left", format_seats_left(facts, localizer)});
     }
-    if (facts.kind == "product" || facts.kind == "course") {
+    if (facts.kind == subject_type::product || facts.kind == subject_type::course) {
         out.push_back({"term", format_access_term(facts, localizer)});
         out.push_back({"lessons",
             facts.lessons > 0 ? localizer.plural(msg("{n} lesson"), msg("{n} lessons"), facts.lessons) : ""});

@@ -8,21 +8,21 @@
 
 namespace coursegate::publisher {
 
-std::vector<std::string> changed_material_facts(const post_facts& before, const post_facts& now)
+std::vector<material_fact> changed_material_facts(const post_facts& before, const post_facts& now)
 {
     const auto price = [](const post_facts& facts) {
         return std::tie(facts.prices, facts.is_lowest_price, facts.term, facts.days, facts.until);
     };
-    std::vector<std::string> out;
+    std::vector<material_fact> out;
     // A cancelled show has no tickets, which does not count as a price change.
     if (price(before) != price(now) && before.is_cancelled == now.is_cancelled)
-        out.emplace_back("price");
+        out.push_back(material_fact::price);
     if (before.starts_at != now.starts_at || before.time_zone != now.time_zone)
-        out.emplace_back("time");
+        out.push_back(material_fact::time);
     if (before.place != now.place || before.is_online != now.is_online)
-        out.emplace_back("venue");
+        out.push_back(material_fact::venue);
     if (before.is_cancelled != now.is_cancelled)
-        out.emplace_back("cancelled");
+        out.push_back(material_fact::cancelled);
     return out;
 }
 

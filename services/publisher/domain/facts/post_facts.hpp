@@ -3,6 +3,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/money.hpp"
 #include "coursegate/base/uuid.hpp"
 
@@ -13,9 +14,16 @@
 
 namespace coursegate::publisher {
 
+// What a post is about. A plain post has `none`.
+// Column: posts.posts.subject_kind.
+BOOST_DEFINE_ENUM_CLASS(subject_type, product, course, show, lesson, none)
+
+// For how long a product gives access.
+BOOST_DEFINE_ENUM_CLASS(access_term, forever, days, until, month, year)
+
 struct post_facts
 {
-    std::string kind; // "product", "course", "show", "lesson", or "none" for a plain post
+    subject_type kind = subject_type::none;
     std::string title;
     std::string description; // Markdown, of a show or a product
     std::string course;      // its title
@@ -23,8 +31,9 @@ struct post_facts
 
     std::vector<base::money> prices; // one price in each of its currencies; empty: nothing is sold
     bool is_lowest_price = false;    // a show has dearer tickets, too
-    std::string term;      // "forever", "days", "until", "month", "year"; empty for shows and lessons
-    std::int64_t days = 0; // of the term "days"
+    // Billing's word, so that a term which this program does not know is stored unchanged. Empty for shows and lessons.
+    std::string term;
+    std::int64_t days = 0;                 // of the term "days"
     std::optional<base::time_point> until; // of the term "until"
 
     std::optional<base::time_point> starts_at;
@@ -36,13 +45,22 @@ struct post_facts
     std::optional<std::int64_t> seats_left;
     std::int64_t lessons = 0; // 0: unknown, or the subject is no whole course
 
-    bool has_subject() const { return kind != "none"; }
+    bool has_subject() const { return kind != subject_type::none; }
+    std::optional<access_term> known_term() const { return base::find_enum<access_term>(term); }
     bool operator==(const post_facts&) const = default;
 };
 
-// The material facts that differ, of "price" (with its term), "time", "place" and "cancelled". A person approves a
-// change of these. The title, the description, the seats left and the number of lessons change without asking.
-std::vector<std::string> changed_material_facts(const post_facts& before, const post_facts& now);
+// A person approves a change of these. The title, the description, the seats left and the number of lessons change
+// without asking.
+enum class material_fact
+{
+    price, // with its term
+    time,
+    venue,
+    cancelled,
+};
+
+std::vector<material_fact> changed_material_facts(const post_facts& before, const post_facts& now);
 
 // Where Telegram and the post's page get the poster. `revision` is the post's. The URL changes with whatever the
 // poster shows, because Telegram keeps a preview by its URL. An empty `site_url` gives the path.

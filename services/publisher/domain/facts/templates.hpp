@@ -1,6 +1,8 @@
 // Post templates: three for each kind of subject, in each language. All pass validate_model_text().
 #pragma once
 
+#include "domain/facts/post_facts.hpp"
+
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,7 +15,7 @@ struct post_template
     std::string text; // with placeholders
 };
 
-// Empty for an unknown kind or locale.
-std::vector<post_template> templates_for(std::string_view kind, std::string_view locale);
+// Empty for a plain post or an unknown locale.
+std::vector<post_template> templates_for(subject_type kind, std::string_view locale);
 
 } // namespace coursegate::publisher

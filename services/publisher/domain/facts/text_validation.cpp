@@ -47,45 +47,14 @@ bool is_in_word_list(const std::u32string& word, std::u32string_view between_bla
     return between_blanks.find(U' ' + word + U' ') != std::u32string_view::npos;
 }
 
-std::string_view message_for_rule(std::string_view rule, bool is_certain)
-{
-    if (rule == "unknown_slot")
-        return msg("“{found}” is not a valid placeholder for this post.");
-    if (rule == "missing_slot")
-        return msg("Add {found} to a line that has no empty placeholders.");
-    if (rule == "glued_slot")
-        return is_certain ? msg("Add spaces around the placeholder in “{found}”.")
-                          : msg("“{found}” may change the meaning of the placeholder next to it.");
-    if (rule == "empty")
-        return msg("The post could be empty. Add a line without placeholders.");
-    if (rule == "too_long")
-        return msg("With placeholders filled in, the text is longer than {found} characters. Shorten it.");
-    if (rule == "hidden")
-        return is_certain ? msg("“{found}” contains an invisible character. Retype it.")
-                          : msg("“{found}” mixes alphabets or contains characters that cannot be checked.");
-    if (rule == "digit")
-        return msg("“{found}” contains a digit. Use placeholders for numbers.");
-    if (rule == "number")
-        return msg("“{found}” may be an unverified number.");
-    if (rule == "promise")
-        return msg("“{found}” may be an unverified claim.");
-    if (!is_certain)
-        return msg("“{found}” may be an unverified price, time or venue.");
-    if (rule == "address")
-        return msg("“{found}” looks like a URL. Use the link placeholder.");
-    return rule == "date" ? msg("“{found}” is a day or month. Use placeholders for dates.")
-                          : msg("“{found}” is a currency. Use placeholders for prices.");
-}
-
 struct findings
 {
     std::vector<text_finding> all{};
 
-    void add(std::string_view rule, bool is_certain, const std::string& found)
+    void add(text_rule rule, bool is_certain, const std::string& found)
     {
         if (all.size() < max_findings && std::ranges::count(all, found, &text_finding::found) == 0)
-            all.push_back(
-                {std::string(rule), found, {message_for_rule(rule, is_certain), {{"found", found}}}});
+            all.push_back({rule, found, {message_for_rule(rule, is_certain), {{"found", found}}}});
     }
 };
 
@@ -123,7 +92,7 @@ std::u32string check_and_mask_placeholders(std::string_view text, const post_fac
             if (span.url == "{{link}}")
                 line_placeholders.insert("link");
             else if (!span.url.empty())
-                out.add("address", true, span.url);
+                out.add(text_rule::address, true, span.url);
             if (span.placeholder.empty()) {
                 // Telegram shows the language above a code block.
                 for (const auto character : input::to_code_points(
@@ -136,7 +105,7 @@ std::u32string check_and_mask_placeholders(std::string_view text, const post_fac
             }
             const auto found = std::ranges::find(placeholders, span.placeholder, &placeholder::name);
             if (found == placeholders.end())
-                out.add("unknown_slot", true, span.text);
+                out.add(text_rule::unknown_slot, true, span.text);
             is_line_omitted = is_line_omitted || (found != placeholders.end() && found->value.empty());
             line_placeholders.insert(span.placeholder);
             masked_text += placeholder_marker(span.placeholder);
@@ -147,7 +116,7 @@ std::u32string check_and_mask_placeholders(std::string_view text, const post_fac
     }
     for (const auto& s : placeholders)
         if (s.is_required && !rendered_placeholders.contains(s.name))
-            out.add("missing_slot", true, "{{" + s.name + "}}");
+            out.add(text_rule::missing_slot, true, "{{" + s.name + "}}");
     return masked_text;
 }
 
@@ -184,32 +153,32 @@ void check_characters(std::u32string_view text, findings& out)
 {
     for (std::size_t i = 0; i < text.size(); ++i) {
         const auto character = text[i];
-        const auto add = [&](std::string_view rule, bool is_certain) {
+        const auto add = [&](text_rule rule, bool is_certain) {
             out.add(rule, is_certain, excerpt_word_at(text, i));
         };
         const auto folded = input::fold_letter(character);
         const bool is_clock_emoji = character >= U'🕐' && character <= U'🕧';
         if (is_placeholder_marker(character)) {
             if (touches_placeholder(text, i))
-                add("glued_slot", true);
+                add(text_rule::glued_slot, true);
         }
         else if (character != U'\n' && is_invisible_char(text, i))
-            add("hidden", true);
+            add(text_rule::hidden, true);
         else if (input::general_category(character)[0] == 'N' ||
                  folded.find_first_of(U"0123456789") != folded.npos || is_clock_emoji ||
                  is_one_of(character, U"🔟💯🔢🔞⚀⚁⚂⚃⚄⚅零一二三四五六七八九十百千万"))
-            add("digit", true);
+            add(text_rule::digit, true);
         else if (input::general_category(character) == "Sc" || is_one_of(character, U"💲💵💶💷💴"))
-            add("currency", true);
+            add(text_rule::currency, true);
         else if (folded == U"@" || text.substr(i).starts_with(U"://"))
-            add("address", true);
+            add(text_rule::address, true);
         else if (folded == U"%" || character == U'🆓')
-            add("promise", false);
+            add(text_rule::promise, false);
         else if (text.substr(i).starts_with(U"{{") || text.substr(i).starts_with(U"}}") ||
                  (character == U'{' && input::is_letter(text[i + 1])))
-            add("unknown_slot", true);
+            add(text_rule::unknown_slot, true);
         else if (character >= U'\u0334' && character <= U'\u0338') // strikes a character through
-            add("hidden", false);
+            add(text_rule::hidden, false);
     }
 }
 
@@ -281,7 +250,7 @@ std::optional<fact_word> find_fact_suffix(const std::u32string& word)
 {
     for (std::size_t size = 5; size < std::min<std::size_t>(word.size(), 16); ++size) {
         const auto match = find_fact_word(word.substr(word.size() - size));
-        if (match && match->matched >= (match->is_certain ? 5U : match->rule == "number" ? 6U : 8U))
+        if (match && match->matched >= (match->is_certain ? 5U : match->rule == text_rule::number ? 6U : 8U))
             return find_fact_word(word) ? std::nullopt : match;
     }
     return std::nullopt;
@@ -325,13 +294,13 @@ void check_words(std::u32string_view text, findings& out)
             out.add(match->rule, false, quoted_from(i));
         if (!is_placeholder_marker(word[0]) && !std::ranges::all_of(word, is_latin) &&
             !std::ranges::all_of(word, is_cyrillic))
-            out.add("hidden", false, quoted_from(i));
+            out.add(text_rule::hidden, false, quoted_from(i));
         if (i > 0 && may_be_domain(runs, i))
-            out.add("address",
+            out.add(text_rule::address,
                 is_in_word_list(word, U" com org ru ua me io co ly su by kz info site online app рф укр "),
                 quoted_from(i - 1));
         if (i > 0 && alters_placeholder_meaning(runs[i - 1], runs[i]))
-            out.add("glued_slot", false, quoted_from(i - 1));
+            out.add(text_rule::glued_slot, false, quoted_from(i - 1));
     }
 }
 
@@ -339,11 +308,49 @@ bool check_length(std::string_view text, const post_facts& facts, findings& out)
 {
     const bool fits = worst_case_length(text, facts) <= max_text_length;
     if (!fits)
-        out.add("too_long", true, std::to_string(max_text_length));
+        out.add(text_rule::too_long, true, std::to_string(max_text_length));
     return fits;
 }
 
 } // namespace
+
+std::string_view message_for_rule(text_rule rule, bool is_certain)
+{
+    const auto unverified_fact = msg("“{found}” may be an unverified price, time or venue.");
+    switch (rule) {
+    case text_rule::unknown_slot:
+        return msg("“{found}” is not a valid placeholder for this post.");
+    case text_rule::missing_slot:
+        return msg("Add {found} to a line that has no empty placeholders.");
+    case text_rule::glued_slot:
+        return is_certain ? msg("Add spaces around the placeholder in “{found}”.")
+                          : msg("“{found}” may change the meaning of the placeholder next to it.");
+    case text_rule::empty:
+        return msg("The post could be empty. Add a line without placeholders.");
+    case text_rule::too_long:
+        return msg("With placeholders filled in, the text is longer than {found} characters. Shorten it.");
+    case text_rule::hidden:
+        return is_certain ? msg("“{found}” contains an invisible character. Retype it.")
+                          : msg("“{found}” mixes alphabets or contains characters that cannot be checked.");
+    case text_rule::digit:
+        return msg("“{found}” contains a digit. Use placeholders for numbers.");
+    case text_rule::number:
+        return msg("“{found}” may be an unverified number.");
+    case text_rule::promise:
+        return msg("“{found}” may be an unverified claim.");
+    case text_rule::address:
+        return is_certain ? msg("“{found}” looks like a URL. Use the link placeholder.") : unverified_fact;
+    case text_rule::date:
+        return is_certain ? msg("“{found}” is a day or month. Use placeholders for dates.") : unverified_fact;
+    case text_rule::currency:
+        return is_certain ? msg("“{found}” is a currency. Use placeholders for prices.") : unverified_fact;
+    case text_rule::wrong_price:
+        return msg("“{found}” does not match the current price.");
+    case text_rule::wrong_date:
+        break;
+    }
+    return msg("“{found}” does not match the start of the event.");
+}
 
 std::size_t worst_case_length(std::string_view text, const post_facts& facts)
 {
@@ -382,7 +389,7 @@ text_validation validate_author_text(
             prose += span.is_code || !span.placeholder.empty() ? "\n" : span.text;
             if (!span.placeholder.empty() &&
                 std::ranges::count(placeholders, span.placeholder, &placeholder::name) == 0)
-                errors.add("unknown_slot", true, span.text);
+                errors.add(text_rule::unknown_slot, true, span.text);
         }
         prose += '\n';
     }
@@ -391,7 +398,7 @@ text_validation validate_author_text(
     minimal_facts.seats_left.reset();
     if (errors.all.empty() &&
         base::trimmed(render_post_text(text, minimal_facts, "en", "link").plain).empty())
-        errors.add("empty", true, "");
+        errors.add(text_rule::empty, true, "");
     return {errors.all, find_contradictions(prose, facts, published_at)};
 }
 

@@ -3,6 +3,7 @@
 
 #include "domain/facts/post_facts.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/texts/phrase.hpp"
 
 #include <cstddef>
@@ -12,11 +13,15 @@
 
 namespace coursegate::publisher {
 
+BOOST_DEFINE_ENUM_CLASS(text_rule, unknown_slot, missing_slot, glued_slot, too_long, hidden, digit, currency,
+    date, address, number, promise, empty, wrong_price, wrong_date)
+
+// A translatable sentence with the value {found}. Without `is_certain`, what was found may be harmless.
+std::string_view message_for_rule(text_rule rule, bool is_certain);
+
 struct text_finding
 {
-    // "unknown_slot", "missing_slot", "glued_slot", "too_long", "hidden", "digit", "currency", "date", "address",
-    // "number", "promise", "empty", "wrong_price" or "wrong_date"
-    std::string rule;
+    text_rule rule{};
     std::string found;      // the word as it was read, or the placeholder
     texts::phrase sentence; // what is wrong and what to do; texts::in_english() says it to a model
 };

@@ -5,9 +5,9 @@
 namespace coursegate::publisher {
 
 std::string post_button_label(
-    const texts::catalogue& catalogue, std::string_view locale, std::string_view subject_kind)
+    const texts::catalogue& catalogue, std::string_view locale, subject_type subject_kind)
 {
-    return subject_kind == "none" ? "" : catalogue.text(locale, texts::msg("Learn more"));
+    return subject_kind == subject_type::none ? "" : catalogue.text(locale, texts::msg("Learn more"));
 }
 
 std::string format_change_note(const texts::catalogue& catalogue, std::string_view locale,
@@ -18,14 +18,15 @@ std::string format_change_note(const texts::catalogue& catalogue, std::string_vi
         return catalogue.text(locale, msg("This event has been cancelled."));
     const auto changes = changed_material_facts(first, now);
     std::string out;
-    const auto add = [&](std::string_view change, std::string_view sentence) {
+    const auto add = [&](material_fact change, std::string_view sentence) {
         if (std::ranges::find(changes, change) != changes.end())
             out += (out.empty() ? "" : " ") + catalogue.text(locale, sentence);
     };
-    add("time", msg("The time has changed."));
-    add("venue", msg("The venue has changed."));
+    add(material_fact::time, msg("The time has changed."));
+    add(material_fact::venue, msg("The venue has changed."));
     if (shows_price)
-        add("price", now.prices.empty() ? msg("The sale has ended.") : msg("The price has changed."));
+        add(material_fact::price,
+            now.prices.empty() ? msg("The sale has ended.") : msg("The price has changed."));
     return out;
 }
 

@@ -13,7 +13,7 @@ namespace coursegate::publisher {
 // The label of the button below every post.
 // Empty for a plain post, which has no button.
 std::string post_button_label(
-    const texts::catalogue& catalogue, std::string_view locale, std::string_view subject_kind);
+    const texts::catalogue& catalogue, std::string_view locale, subject_type subject_kind);
 
 // One line that tells readers what has changed since the post was published with the facts `first`; empty if nothing
 // material has. A new price is mentioned only by a post that `shows_price`.

@@ -92,11 +92,17 @@ nlohmann::json metrics_data(const site::page_translator& tr, const conversion_st
 
 std::string link_label(const site::page_translator& tr, const link_stats& link)
 {
-    return !link.channel.empty()      ? link.channel
-           : link.channel_id          ? tr.text(msg("Disconnected channel"))
-           : link.platform == "other" ? tr.text(msg("Other platforms"))
-           : link.platform == "max"   ? "MAX"
-                                      : "VK";
+    switch (link.platform) {
+    case link_platform::max:
+        return "MAX";
+    case link_platform::vk:
+        return "VK";
+    case link_platform::other:
+        return tr.text(msg("Other platforms"));
+    case link_platform::telegram:
+        break;
+    }
+    return link.channel.empty() ? tr.text(msg("Disconnected channel")) : link.channel;
 }
 
 std::string format_ab_test_result(const site::page_translator& tr, std::optional<int> verdict)
@@ -235,9 +241,9 @@ nlohmann::json post_stats_json(const post_stats& stats)
     auto out = stats_json(stats.totals, {{"post_id", base::to_string(stats.post_id)},
                                             {"links", nlohmann::json::array()}, {"comparison", nullptr}});
     for (const auto& link : stats.links)
-        out["links"].push_back(stats_json(
-            link.totals, {{"code", link.code}, {"text_variant_number", link.text_variant_number},
-                             {"platform", link.platform}, {"channel_id", site::json_of(link.channel_id)}}));
+        out["links"].push_back(stats_json(link.totals,
+            {{"code", link.code}, {"text_variant_number", link.text_variant_number},
+                {"platform", site::json_of(link.platform)}, {"channel_id", site::json_of(link.channel_id)}}));
     if (const auto verdict = ab_test_winner(stats)) {
         out["comparison"]["winning_variant_number"] = site::json_or_null(*verdict);
         for (const auto& [number, variant_stats] : stats.by_variant) {

@@ -37,17 +37,18 @@ nlohmann::json exported_text_json(
     if (facts.has_subject() && render_post_text(text, facts, post.locale, link).plain.find(link) ==
                                    std::string::npos) // Telegram has a button for it
         text += "\n\n{{link}}";
-    return {{"platform", exported.platform}, {"text_variant_number", exported.text_variant_number},
-        {"code", exported.code}, {"link", link},
+    return {{"platform", base::name_of(exported.platform)},
+        {"text_variant_number", exported.text_variant_number}, {"code", exported.code}, {"link", link},
         {"text", render_post_text(text, facts, post.locale, link, post.ad_label).plain}};
 }
 
 // Exporting again returns the same link, with the current facts.
 nlohmann::json export_post_text(db::transaction& tx, const context& ctx, const http::request& request,
-    const visitor& viewer, const std::string& platform, int text_variant_number)
+    const visitor& viewer, const std::string& platform_name, int text_variant_number)
 {
     const auto post = lock_editable_post(tx, viewer, site::path_uuid(request, "id"));
-    site::validate_one_of(platform, "platform", {"max", "vk", "other"});
+    const auto platform = site::validate_choice_among(
+        platform_name, "platform", std::vector{link_platform::max, link_platform::vk, link_platform::other});
     if (static_cast<std::size_t>(text_variant_number) > post.texts.size())
         throw site::invalid("text_variant_number", "Post variant not found.");
     const auto facts = load_exportable_facts(tx, post);
@@ -104,8 +105,8 @@ nlohmann::json exports_data(db::transaction& tx, const context& ctx, const post&
     for (const auto& exported : list_post_exports(tx, post.post_id))
         if (static_cast<std::size_t>(exported.text_variant_number) <= post.texts.size()) {
             out["made"].push_back(exported_text_json(ctx, post, *facts, exported));
-            out["made"].back().update(
-                {{"is_" + exported.platform, true}, {"number", exported.text_variant_number}});
+            out["made"].back().update({{"is_" + std::string(base::name_of(exported.platform)), true},
+                {"number", exported.text_variant_number}});
         }
     out["has_made"] = out.contains("made");
     return out;

@@ -17,8 +17,8 @@ std::string subject_page_path(db::transaction& tx, const post& post)
     if (const auto f = load_post_facts(tx, post.subject_kind, post.subject_id, post.course_id);
         f && f->has_subject())
         return f->path + "?";
-    return post.subject_kind == "show" ? "/events/" + post.subject_id + "?"
-                                       : "/shop?course=" + std::to_string(post.course_id) + "&";
+    return post.subject_kind == subject_type::show ? "/events/" + post.subject_id + "?"
+                                                   : "/shop?course=" + std::to_string(post.course_id) + "&";
 }
 
 // A crash or an error of the database after the page is known loses one click, and nothing else.

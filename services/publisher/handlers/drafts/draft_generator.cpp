@@ -37,7 +37,7 @@ void validate_generated_text(
     if (parsed.error.empty())
         out.text = parsed.text;
     else if (draft.validation_feedback)
-        out.failure = "rules";
+        out.failure = draft_failure::rules;
     else {
         out.validation_feedback = parsed.error;
         out.rejected_answer = api_response.content.empty() ? "{}" : api_response.content;
@@ -54,7 +54,7 @@ call_result process_model_response(
     const bool is_charged = is_answered || api_response.outcome == model_response::lost;
     call_result out{std::max(
         api_response.tokens.value_or(is_charged ? reserved_tokens_per_call : 0), min_tokens_per_call)};
-    if (is_answered && draft.kind == "text") {
+    if (is_answered && draft.kind == draft_kind::text) {
         validate_generated_text(draft, api_response, facts, out);
     }
     else if (is_answered) {
@@ -63,18 +63,18 @@ call_result process_model_response(
         if (const auto jpeg = images::reencode_as_jpeg(api_response.content, image_limits))
             out.image = *jpeg;
         else
-            out.failure = "unavailable";
+            out.failure = draft_failure::unavailable;
     }
     else if (api_response.outcome == model_response::busy || api_response.outcome == model_response::lost) {
         out.pause = std::max(api_response.retry_after, std::chrono::milliseconds(1000 << draft.calls));
         if (draft.calls >= max_calls_per_draft || out.pause > max_retry_delay)
-            out.failure = "unavailable";
+            out.failure = draft_failure::unavailable;
     }
     else {
-        out.failure = api_response.outcome == model_response::refusal    ? "refusal"
-                      : api_response.outcome == model_response::no_quota ? "quota"
-                      : api_response.outcome == model_response::bad_key  ? "key"
-                                                                         : "unavailable";
+        out.failure = api_response.outcome == model_response::refusal    ? draft_failure::refusal
+                      : api_response.outcome == model_response::no_quota ? draft_failure::quota
+                      : api_response.outcome == model_response::bad_key  ? draft_failure::key
+                                                                         : draft_failure::unavailable;
     }
     return out;
 }
@@ -121,7 +121,7 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
         co_await ctx.db.snapshot([&](db::transaction& tx) { return load_draft_input(tx, draft); });
     const auto& models = ctx.settings.models;
     model_response api_response; // lost
-    if (input && !draft.was_lost && draft.kind == "text") {
+    if (input && !draft.was_lost && draft.kind == draft_kind::text) {
         const auto instructions = system_prompt(input->locale);
         std::vector<std::string> conversation{build_text_prompt(*input)};
         if (draft.validation_feedback)
@@ -135,7 +135,7 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
         api_response = co_await generate_image(web_, models.image, request);
     }
 
-    call_result result{.tokens = min_tokens_per_call, .failure = "gone"};
+    call_result result{.tokens = min_tokens_per_call, .failure = draft_failure::gone};
     const auto outcome = co_await ctx.db.transact([&](db::transaction& tx) {
         if (input)
             result = process_model_response(draft, api_response, input->subject);
@@ -144,7 +144,7 @@ async::task<void> draft_generator::generate_draft(claimed_draft draft)
     if (!outcome)
         co_return;
     metrics::get_counter("coursegate_model_calls_total", "Model calls for post drafts, by outcome",
-        {{"kind", draft.kind},
+        {{"kind", std::string(base::name_of(draft.kind))},
             {"outcome", *outcome == base::name_of(draft_state::waiting) ? "again" : *outcome}})
         .increment();
     metrics::get_counter(

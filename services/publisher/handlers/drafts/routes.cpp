@@ -43,12 +43,12 @@ post lock_post_for_drafts(db::transaction& tx, const visitor& viewer, const http
 }
 
 draft request_draft(db::transaction& tx, const context& ctx, const visitor& viewer,
-    const http::request& request, const std::string& kind, const std::string& prompt)
+    const http::request& request, const std::string& kind_name, const std::string& prompt)
 {
     const auto post = lock_post_for_drafts(tx, viewer, request);
     const auto& models = ctx.settings.models;
-    site::validate_one_of(kind, "kind", {"text", "picture"});
-    if ((kind == "text" ? models.text : models.image).url.empty())
+    const auto kind = site::validate_choice<draft_kind>(kind_name, "kind");
+    if ((kind == draft_kind::text ? models.text : models.image).url.empty())
         throw site::not_found("No AI model of this type is configured.", "kind");
     return enqueue_draft(tx, viewer, viewer.as_actor(request), post, kind,
         site::validate_form_line(prompt, "prompt", 500), models.tokens_a_day);
@@ -96,12 +96,12 @@ nlohmann::json drafts_page_data(
                 render_post_text(display_text, *facts, post.locale, ctx.settings.site_url + facts->path)
                     .plain;
         data["drafts"].push_back({{"draft_id", base::to_string(draft.draft_id)}, {"asked", draft.prompt},
-            {"when", tr.format_time(draft.requested_at)}, {"is_picture", draft.kind == "picture"},
+            {"when", tr.format_time(draft.requested_at)}, {"is_picture", draft.kind == draft_kind::picture},
             {"is_open", draft.is_pending()},
             {"is_repeated", draft.calls > (draft.state == draft_state::running ? 1 : 0)},
             {"is_ready", draft.state == draft_state::ready},
-            {"failed_" + draft.failure.value_or("not"), true}, {"shown", display_text},
-            {"is_first", &draft == &drafts.front()}});
+            {"failed_" + std::string(draft.failure ? base::name_of(*draft.failure) : "not"), true},
+            {"shown", display_text}, {"is_first", &draft == &drafts.front()}});
     }
     return data;
 }

@@ -1,6 +1,7 @@
 #include "handlers/editor/post_form.hpp"
 
 #include "coursegate/base/text.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/form_fields.hpp"
 #include "coursegate/site/text_validation.hpp"
 #include "coursegate/site/validation.hpp"
@@ -31,10 +32,12 @@ post_form to_post_form(const post_input& stored)
         is_timed ? fields.send_at
                  : std::chrono::floor<std::chrono::hours>(base::now()) + std::chrono::hours(24),
         fields.time_zone);
-    return {std::to_string(fields.revision), std::to_string(fields.course_id), fields.subject_kind,
-        fields.subject_id, fields.locale, fields.texts.at(0), fields.texts.size() > 1 ? fields.texts[1] : "",
-        fields.ad_label, fields.has_poster ? "on" : "", is_timed ? "at" : "now", time.local, fields.time_zone,
-        time.repeat, fields.late_policy, fields.skips_reapproval ? "" : "on", {}, {}, stored.channel_ids};
+    return {std::to_string(fields.revision), std::to_string(fields.course_id),
+        std::string(base::name_of(fields.subject_kind)), fields.subject_id, fields.locale, fields.texts.at(0),
+        fields.texts.size() > 1 ? fields.texts[1] : "", fields.ad_label, fields.has_poster ? "on" : "",
+        is_timed ? "at" : "now", time.local, fields.time_zone, time.repeat_text(),
+        std::string(base::name_of(fields.late_policy)), fields.skips_reapproval ? "" : "on", {}, {},
+        stored.channel_ids};
 }
 
 post_input apply_form_values(post_input input, const post_form& submitted)
@@ -42,7 +45,7 @@ post_input apply_form_values(post_input input, const post_form& submitted)
     auto& fields = input.fields;
     if (fields.revision == 0) {
         fields.course_id = site::validate_stepik_id(submitted.course_id, "course_id");
-        fields.subject_kind = submitted.subject_kind;
+        fields.subject_kind = site::validate_choice<subject_type>(submitted.subject_kind, "subject_kind");
         fields.subject_id = submitted.subject_id;
     }
     fields.revision =
@@ -55,9 +58,11 @@ post_input apply_form_values(post_input input, const post_form& submitted)
     fields.has_poster = !submitted.has_poster.empty();
     if (!submitted.when.empty()) {
         fields.time_zone = submitted.time_zone;
-        fields.late_policy =
-            submitted.when == "at" ? submitted.late_policy : "send"; // the form hides both for "now"
-        fields.skips_reapproval = submitted.when != "at" || submitted.asks_reapproval.empty();
+        // The form hides these two for "now".
+        fields.late_policy = submitted.is_timed()
+                                 ? site::validate_choice<late_action>(submitted.late_policy, "late_policy")
+                                 : late_action::send;
+        fields.skips_reapproval = !submitted.is_timed() || submitted.asks_reapproval.empty();
         input.channel_ids = submitted.channel_ids;
     }
     return input;
@@ -65,7 +70,7 @@ post_input apply_form_values(post_input input, const post_form& submitted)
 
 std::optional<base::time_point> parse_send_at(const post_form& submitted, const post_input& stored)
 {
-    if (submitted.when != "at")
+    if (!submitted.is_timed())
         return std::nullopt;
     const auto time = site::validate_time_input(submitted.time(), "send_at");
     if (stored.send_at && time == std::chrono::floor<std::chrono::minutes>(*stored.send_at))

@@ -22,7 +22,11 @@ struct post_form
     std::string facts_digest, confirms_warnings; // as in post_review
     std::vector<base::uuid> channel_ids{};       // the inputs "channel.<id>"
 
-    site::time_input time() const { return {send_at, time_zone, repeat}; }
+    bool is_timed() const { return when == "at"; }
+    site::time_input time() const
+    {
+        return {send_at, time_zone, base::find_enum<site::time_occurrence>(repeat)};
+    }
 };
 BOOST_DESCRIBE_STRUCT(post_form, (),
     (revision, course_id, subject_kind, subject_id, locale, text1, text2, ad_label, has_poster, when, send_at,
@@ -32,7 +36,7 @@ post_form to_post_form(site::form& form);
 post_form to_post_form(const post_input& stored);
 
 // Applies the submitted values to `input`, except the time; the texts are not validated. Throws `request_error` for
-// hidden fields that the page has not written.
+// hidden fields and choices that the page has not written.
 post_input apply_form_values(post_input input, const post_form& submitted);
 
 // The time for post_input. Throws `request_error` naming "send_at".

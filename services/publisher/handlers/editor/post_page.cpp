@@ -48,11 +48,11 @@ nlohmann::json preview_data(
     nlohmann::json out{{"facts_digest", review.facts_digest}, {"marks_digest", review.warnings_digest},
         {"button", post_button_label(ctx.pages.translations(), post.locale, post.subject_kind)}};
     if (post.has_poster)
-        out["poster"] =
-            poster_url("", post.post_id, post.revision, facts) +
-            (!post.is_stored ? "?course=" + std::to_string(post.course_id) + "&kind=" + post.subject_kind +
-                                   "&id=" + post.subject_id + "&locale=" + post.locale
-                             : "");
+        out["poster"] = poster_url("", post.post_id, post.revision, facts) +
+                        (!post.is_stored ? "?course=" + std::to_string(post.course_id) +
+                                               "&kind=" + std::string(base::name_of(post.subject_kind)) +
+                                               "&id=" + post.subject_id + "&locale=" + post.locale
+                                         : "");
     for (std::size_t i = 0; i < post.texts.size(); ++i) {
         nlohmann::json item{{"number", i + 1},
             {"html", render_post_text(post.texts[i], facts, post.locale, link, post.ad_label).html}};
@@ -97,7 +97,7 @@ nlohmann::json form_options_data(db::transaction& tx, const context& ctx, const 
     // The sentence about Russian law is in this collapsible section, and the author should read it before the first
     // approval.
     out["shows_ad_mark"] = !post.ad_label.empty() || (!post.is_stored && post.locale == "ru");
-    out["is_timed"] = submitted.when == "at";
+    out["is_timed"] = submitted.is_timed();
     out["late_policy"] = {{submitted.late_policy, true}};
     return out;
 }
@@ -138,11 +138,13 @@ nlohmann::json post_page_data(db::transaction& tx, const context& ctx, const vis
     nlohmann::json data{{"post_id", base::to_string(post_id)}, {"typed", site::json_of(submitted)},
         {"heading", review.current ? review.current->title : post.subject_title},
         {"is_gone", !review.current},
-        {"event_path",
-            post.subject_kind == "show" && review.current ? "/admin/events/" + post.subject_id : ""},
+        {"event_path", post.subject_kind == subject_type::show && review.current
+                           ? "/admin/events/" + post.subject_id
+                           : ""},
         {"is_stored", post.is_stored}, {"is_cancelled", post.state == post_state::cancelled},
         {"is_published", has_left}, {"may_change", may_change}, {"has_form", has_form},
-        {"has_second", post.texts.size() > 1}, {"held", {{post.hold_reason.value_or("none"), true}}},
+        {"has_second", post.texts.size() > 1},
+        {"held", {{post.hold_reason ? base::name_of(*post.hold_reason) : "none", true}}},
         {"copy_id", base::to_string(base::new_uuid())},
         {"is_confirmed", submitted.confirms_warnings == review.warnings_digest}, {"plain_texts", post.texts}};
     data["is_planned"] = post.state == post_state::approved && !has_left;
@@ -181,7 +183,8 @@ std::optional<post_form> default_post_form(
     const auto courses = site::rights_of(viewer).editable_courses();
     for (const auto& subject : list_post_subjects(tx, courses)) {
         const auto course = std::to_string(subject.course_id);
-        if (request.query.get("kind") != subject.kind || request.query.get("id").value_or("") != subject.id ||
+        if (request.query.get("kind") != base::name_of(subject.kind) ||
+            request.query.get("id").value_or("") != subject.id ||
             request.query.get("course").value_or(course) != course)
             continue;
         post_input params{{.course_id = subject.course_id,
@@ -189,8 +192,10 @@ std::optional<post_form> default_post_form(
             .subject_id = subject.id,
             .locale = viewer.language,
             .time_zone = viewer.time_zone,
-            .texts = {subject.kind == "none" ? "" : templates_for(subject.kind, viewer.language).at(0).text},
-            .has_poster = subject.kind != "none"}};
+            .texts = {subject.kind == subject_type::none
+                          ? ""
+                          : templates_for(subject.kind, viewer.language).at(0).text},
+            .has_poster = subject.kind != subject_type::none}};
         for (const auto& c : list_channel_choices(tx, courses, {}))
             if (c.course_id == subject.course_id)
                 params.channel_ids.push_back(c.channel_id);
@@ -204,19 +209,23 @@ std::optional<post_form> default_post_form(
 nlohmann::json subject_choices_data(
     db::transaction& tx, const site::page_translator& tr, const visitor& viewer)
 {
-    static constexpr std::array groups{std::pair("none", msg("Plain post, without a product or event")),
-        std::pair("show", msg("Events")), std::pair("product", msg("Products")),
-        std::pair("course", msg("Courses")), std::pair("lesson", msg("Free lessons"))};
+    static constexpr std::array groups{
+        std::pair(subject_type::none, msg("Plain post, without a product or event")),
+        std::pair(subject_type::show, msg("Events")), std::pair(subject_type::product, msg("Products")),
+        std::pair(subject_type::course, msg("Courses")),
+        std::pair(subject_type::lesson, msg("Free lessons"))};
     const auto subjects = list_post_subjects(tx, site::rights_of(viewer).editable_courses());
     auto out = nlohmann::json::object();
     for (const auto& [kind, name] : groups) {
         nlohmann::json group{{"group_name", tr.text(name)}};
         for (const auto& subject : subjects)
             if (subject.kind == kind)
-                group["subjects"].push_back({{"kind", subject.kind}, {"id", subject.id},
+                group["subjects"].push_back({{"kind", base::name_of(subject.kind)}, {"id", subject.id},
                     {"course_id", std::to_string(subject.course_id)}, {"subject_title", subject.title},
                     {"course_title",
-                        subject.kind == "course" || subject.kind == "none" ? "" : subject.course}});
+                        subject.kind == subject_type::course || subject.kind == subject_type::none
+                            ? ""
+                            : subject.course}});
         if (group.contains("subjects"))
             out["groups"].push_back(std::move(group));
     }
@@ -248,7 +257,8 @@ async::task<http::response> edit_post_page(const context& ctx, http::request& re
 void apply_template(post_form& submitted, const std::string& selected_template)
 {
     const auto locale = selected_template.substr(0, 2);
-    for (const auto& text_template : templates_for(submitted.subject_kind, locale))
+    const auto kind = base::find_enum<subject_type>(submitted.subject_kind).value_or(subject_type::none);
+    for (const auto& text_template : templates_for(kind, locale))
         if (selected_template == locale + "/" + text_template.name) {
             submitted.locale = locale;
             submitted.text1 = text_template.text;

@@ -24,7 +24,7 @@ nlohmann::json findings_json(const std::vector<text_finding>& findings)
 {
     auto out = nlohmann::json::array();
     for (const auto& finding : findings)
-        out.push_back({{"rule", finding.rule}, {"found", finding.found},
+        out.push_back({{"rule", base::name_of(finding.rule)}, {"found", finding.found},
             {"message", texts::in_english(finding.sentence)}});
     return out;
 }
@@ -69,7 +69,7 @@ post save_post_from_body(db::transaction& tx, const visitor& viewer, const site:
     fields.locale = body.optional_text("locale").value_or(fields.locale);
     fields.time_zone = body.optional_text("time_zone").value_or(fields.time_zone);
     fields.ad_label = body.optional_text("ad_label").value_or(fields.ad_label);
-    fields.late_policy = body.optional_text("late_policy").value_or(fields.late_policy);
+    fields.late_policy = body.optional_choice<late_action>("late_policy").value_or(fields.late_policy);
     fields.has_poster = body.optional_flag("has_poster").value_or(fields.has_poster);
     fields.skips_reapproval = body.optional_flag("skips_reapproval").value_or(fields.skips_reapproval);
     if (const auto send_at = body.nullable_text("send_at"))
@@ -103,13 +103,13 @@ post handle_create_post(post_request& request)
 {
     post_input params{{.post_id = base::new_uuid(),
         .course_id = request.body.integer("course_id"),
-        .subject_kind = site::validate_line(
-            request.body.optional_text("subject_kind").value_or("none"), "subject_kind", 20),
+        .subject_kind =
+            request.body.optional_choice<subject_type>("subject_kind").value_or(subject_type::none),
         .subject_id =
             site::validate_line(request.body.optional_text("subject_id").value_or(""), "subject_id", 40),
         .locale = request.body.text("locale"),
         .time_zone = "UTC"}};
-    params.fields.has_poster = params.fields.subject_kind != "none";
+    params.fields.has_poster = params.fields.subject_kind != subject_type::none;
     return save_post_from_body(request.tx, request.viewer, request.by, request.body, std::move(params));
 }
 
@@ -187,7 +187,7 @@ async::task<http::response> list_subjects_route(
     co_return http::response::json(200, co_await ctx.db.snapshot([&](db::transaction& tx) {
         nlohmann::json out{{"subjects", nlohmann::json::array()}};
         for (const auto& s : list_post_subjects(tx, site::rights_of(viewer).viewable_courses()))
-            out["subjects"].push_back({{"subject_kind", s.kind}, {"subject_id", s.id},
+            out["subjects"].push_back({{"subject_kind", base::name_of(s.kind)}, {"subject_id", s.id},
                 {"course_id", s.course_id}, {"title", s.title}});
         return out;
     }));
@@ -197,11 +197,11 @@ async::task<http::response> list_templates_route(http::request& request, const v
 {
     site::query_reader(request).reject_unread_fields();
     nlohmann::json out;
-    for (const auto* kind : {"product", "course", "show", "lesson"})
+    for (const auto& [kind, kind_name] : base::enumerators<subject_type>)
         for (const auto locale : texts::languages)
             for (const auto& t : templates_for(kind, locale))
                 out["templates"].push_back(
-                    {{"subject_kind", kind}, {"locale", locale}, {"name", t.name}, {"text", t.text}});
+                    {{"subject_kind", kind_name}, {"locale", locale}, {"name", t.name}, {"text", t.text}});
     co_return http::response::json(200, out);
 }
 

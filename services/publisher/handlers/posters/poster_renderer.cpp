@@ -31,12 +31,13 @@ std::vector<poster_row> poster_text_rows(
     const auto render = [&](std::string_view placeholders) {
         return render_post_text(placeholders, facts, locale, "").plain;
     };
-    auto heading = facts.kind == "course"        ? render("{{lessons}}")
-                   : facts.course == facts.title ? ""
-                                                 : render("{{course}}");
-    auto offer =
-        facts.term == "days" || facts.term == "until" ? render("{{price}} {{term}}") : render("{{price}}");
-    if (facts.kind == "lesson")
+    auto heading = facts.kind == subject_type::course ? render("{{lessons}}")
+                   : facts.course == facts.title      ? ""
+                                                      : render("{{course}}");
+    const auto term = facts.known_term();
+    auto offer = term == access_term::days || term == access_term::until ? render("{{price}} {{term}}")
+                                                                         : render("{{price}}");
+    if (facts.kind == subject_type::lesson)
         offer = catalogue.text(locale, texts::msg("Free lesson"));
     if (facts.is_cancelled)
         offer = catalogue.text(locale, texts::msg("Cancelled"));

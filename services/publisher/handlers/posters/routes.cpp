@@ -9,6 +9,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/secret.hpp"
 #include "coursegate/metrics/metrics.hpp"
+#include "coursegate/site/choice.hpp"
 #include "coursegate/site/image_upload.hpp"
 #include "coursegate/site/multipart.hpp"
 #include "coursegate/site/page_form.hpp"
@@ -66,7 +67,7 @@ post parse_unsaved_post(const http::request& request)
 {
     site::query_reader query(request);
     return {.course_id = query.required_id("course"),
-        .subject_kind = query.required_text("kind"),
+        .subject_kind = site::validate_choice<subject_type>(query.required_text("kind"), "kind"),
         .subject_id = query.required_text("id"),
         .locale = site::validate_locale(query.required_text("locale"), "locale")};
 }
@@ -97,7 +98,8 @@ async::task<http::response> serve_poster(const context& ctx, http::request& requ
         const auto background = find_background_image(tx, *post, false);
         locale = post->locale;
         // Without the post's id, so that posts which look the same share a poster.
-        key = poster_url(locale + facts->kind, background ? background->picture_id : base::uuid(), 0, *facts);
+        key = poster_url(locale + std::string(base::name_of(facts->kind)),
+            background ? background->picture_id : base::uuid(), 0, *facts);
         jpeg = cache.find(key);
         if (background && !jpeg)
             image = find_background_image(tx, *post, true).value().jpeg;
@@ -209,8 +211,8 @@ void add_posters_data(
     const auto image = find_background_image(tx, post, false);
     auto& out = data["picture"];
     out["action"] = post.path() + "/picture";
-    out["by_" + (image ? image->source : "nobody")] = true;
-    out["can_remove"] = image && image->source != "show";
+    out["by_" + std::string(image ? base::name_of(image->source) : "nobody")] = true;
+    out["can_remove"] = image && image->source != image_source::show;
     out["is_approved"] = post.state != post_state::draft;
 }
 

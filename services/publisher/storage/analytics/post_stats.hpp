@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/analytics/variant_comparison.hpp"
+#include "storage/analytics/tracking_links_and_clicks.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
@@ -33,7 +34,7 @@ struct link_stats
 {
     std::string code;
     int text_variant_number = 1;
-    std::string platform; // telegram, max, vk, other
+    link_platform platform = link_platform::telegram;
     std::optional<base::uuid> channel_id;
     std::string channel; // its title; empty if it is no longer connected
     conversion_stats totals{};

@@ -61,7 +61,7 @@ std::vector<post_export> list_post_exports(db::transaction& tx, const base::uuid
 }
 
 bool add_post_export(
-    db::transaction& tx, const base::uuid& post_id, const std::string& platform, int text_variant_number)
+    db::transaction& tx, const base::uuid& post_id, link_platform platform, int text_variant_number)
 {
     return tx.exec(insert_post_copy, post_id, platform, text_variant_number).affected_rows() > 0;
 }

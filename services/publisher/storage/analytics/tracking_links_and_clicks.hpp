@@ -1,6 +1,7 @@
 // The links of posts, /p/<code>, and their clicks.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/transaction.hpp"
 
@@ -10,6 +11,9 @@
 #include <vector>
 
 namespace coursegate::publisher {
+
+// Where readers find a link. The bot posts to Telegram; for the others the author exports the text.
+BOOST_DEFINE_ENUM_CLASS(link_platform, telegram, max, vk, other)
 
 std::optional<base::uuid> find_post_by_link(db::transaction& tx, const std::string& code);
 
@@ -28,7 +32,7 @@ post_targets load_post_targets(db::transaction& tx, const base::uuid& post_id);
 
 struct post_export
 {
-    std::string platform; // max, vk, other
+    link_platform platform = link_platform::other;
     int text_variant_number = 1;
     std::string code;
 };
@@ -37,6 +41,6 @@ std::vector<post_export> list_post_exports(
 
 // Gives a text its own link for `platform`. False if it has one.
 bool add_post_export(
-    db::transaction& tx, const base::uuid& post_id, const std::string& platform, int text_variant_number);
+    db::transaction& tx, const base::uuid& post_id, link_platform platform, int text_variant_number);
 
 } // namespace coursegate::publisher

@@ -75,7 +75,7 @@ site::request_error draft_limit_error(std::string_view sentence)
 } // namespace
 
 draft enqueue_draft(db::transaction& tx, const site::visitor& viewer, const site::actor& by, const post& post,
-    const std::string& kind, const std::string& prompt, std::int64_t tokens_a_day)
+    draft_kind kind, const std::string& prompt, std::int64_t tokens_a_day)
 {
     using texts::msg;
     const auto share = lock_token_quota(tx, post.course_id, tokens_a_day);
@@ -98,7 +98,7 @@ draft enqueue_draft(db::transaction& tx, const site::visitor& viewer, const site
         insert_draft, post.post_id, post.course_id, kind, prompt, person, reserved_tokens_per_call)[0]);
     site::write_audit(tx, "publisher", by, "post.ask_model",
         "course/" + std::to_string(post.course_id) + "/post/" + base::to_string(post.post_id), nullptr,
-        {{"kind", kind}});
+        {{"kind", base::name_of(kind)}});
     return new_draft;
 }
 
@@ -142,7 +142,7 @@ std::optional<std::string> save_draft_result(
     if (!is_ready && !result.failure &&
         db::get<std::int64_t>(lock_token_quota(tx, claimed.course_id, tokens_a_day), "tokens_left") <
             result.tokens)
-        result.failure = "budget";
+        result.failure = draft_failure::budget;
     const auto state = is_ready         ? draft_state::ready
                        : result.failure ? draft_state::failed
                                         : draft_state::waiting;

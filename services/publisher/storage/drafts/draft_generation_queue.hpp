@@ -21,6 +21,22 @@ inline constexpr std::int64_t reserved_tokens_per_call =
     5'000;                                   // reserved until the provider names the real number
 inline constexpr int max_pending_drafts = 4; // of one author
 
+// Column: posts.drafts.kind. API: Draft.kind.
+BOOST_DEFINE_ENUM_CLASS(draft_kind, text, picture)
+
+// Column: posts.drafts.failure.
+enum class draft_failure
+{
+    rules,   // two texts in a row broke the strict rules
+    refusal, // the model or its provider declined
+    unavailable,
+    key,    // the provider rejected the site's key or settings
+    quota,  // the site has no credit with the provider
+    budget, // the author's tokens are spent
+    gone,   // the post or its subject
+};
+BOOST_DESCRIBE_ENUM(draft_failure, rules, refusal, unavailable, key, quota, budget, gone)
+
 // Column: posts.drafts.state. API: Draft.state.
 BOOST_DEFINE_ENUM_CLASS(draft_state, waiting, running, ready, failed)
 
@@ -41,9 +57,11 @@ constexpr std::string_view api_name(draft_state state)
 struct draft
 {
     base::uuid draft_id{};
-    std::string kind, prompt;
+    draft_kind kind = draft_kind::text;
+    std::string prompt;
     draft_state state = draft_state::waiting;
-    std::optional<std::string> text, failure;
+    std::optional<std::string> text;
+    std::optional<draft_failure> failure;
     int calls = 0;
     std::int64_t tokens = 0;
     base::time_point requested_at{};
@@ -55,7 +73,7 @@ BOOST_DESCRIBE_STRUCT(draft, (), (draft_id, kind, prompt, state, text, failure, 
 // Queues a draft for the locked post. The same prompt gives the draft that is still pending. Throws `request_error`
 // (limit_reached) naming "prompt" if the author's tokens are spent, or other drafts have to finish first.
 draft enqueue_draft(db::transaction& tx, const site::visitor& viewer, const site::actor& by, const post& post,
-    const std::string& kind, const std::string& prompt, std::int64_t tokens_a_day);
+    draft_kind kind, const std::string& prompt, std::int64_t tokens_a_day);
 
 std::vector<draft> list_drafts(
     db::transaction& tx, const base::uuid& post_id); // the latest ten, the newest first
@@ -71,7 +89,8 @@ struct claimed_draft
     base::uuid draft_id{};
     std::optional<base::uuid> post_id;
     std::int64_t course_id = 0;
-    std::string kind, prompt;
+    draft_kind kind = draft_kind::text;
+    std::string prompt;
     int calls = 0; // with this one
     std::optional<std::string> rejected_answer, validation_feedback;
     bool was_lost = false; // an instance has died in call number `calls`, which is now to be settled
@@ -84,7 +103,8 @@ std::optional<claimed_draft> claim_draft(db::transaction& tx, std::chrono::secon
 struct call_result
 {
     std::int64_t tokens = 0;
-    std::optional<std::string> text{}, image{}, failure{}, rejected_answer{}, validation_feedback{};
+    std::optional<std::string> text{}, image{}, rejected_answer{}, validation_feedback{};
+    std::optional<draft_failure> failure{};
     std::chrono::milliseconds pause{0};
 };
 

@@ -144,7 +144,6 @@ void validate_post_input(post_input& params)
     fields.locale = site::validate_locale(fields.locale, "locale");
     if (!site::is_time_zone(fields.time_zone))
         throw site::invalid("time_zone", "Must be an IANA time zone, such as Europe/Moscow.");
-    site::validate_one_of(fields.late_policy, "late_policy", {"send", "skip", "ask"});
     if (params.send_at > base::now() + std::chrono::days(366))
         throw site::validation_error("send_at", msg("Select a time within the next year."));
     std::ranges::sort(params.channel_ids);

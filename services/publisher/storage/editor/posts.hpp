@@ -1,6 +1,8 @@
 // Loads posts and their placements, with permission checks.
 #pragma once
 
+#include "domain/facts/post_facts.hpp"
+
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
@@ -50,12 +52,36 @@ constexpr std::string_view api_name(placement_state state)
     return base::name_of(state);
 }
 
+// What becomes of a post that has missed its time.
+// Column: posts.posts.late_policy.
+BOOST_DEFINE_ENUM_CLASS(late_action, send, skip, ask)
+
+// Why a due post is not published.
+BOOST_DEFINE_ENUM_CLASS(
+    send_obstacle, facts_changed, subject_gone, late, late_skipped, show_began, show_cancelled)
+
+// True: the post is held until a person decides. False: its placements are missed.
+constexpr bool holds_post(send_obstacle obstacle)
+{
+    switch (obstacle) {
+    case send_obstacle::facts_changed:
+    case send_obstacle::subject_gone:
+    case send_obstacle::late:
+        return true;
+    case send_obstacle::late_skipped:
+    case send_obstacle::show_began:
+    case send_obstacle::show_cancelled:
+        break;
+    }
+    return false;
+}
+
 // A row of `posts`; 0001_posts.sql explains the columns.
 struct post
 {
     base::uuid post_id{};
     std::int64_t course_id = 0;
-    std::string subject_kind{};
+    subject_type subject_kind = subject_type::none;
     std::string subject_id{};
     std::string subject_title{};
     std::string locale{};
@@ -66,9 +92,9 @@ struct post
     bool has_poster = true;
     bool skips_reapproval = true;
     base::time_point send_at{};
-    std::string late_policy = "send";
+    late_action late_policy = late_action::send;
     post_state state = post_state::draft;
-    std::optional<std::string> hold_reason{};
+    std::optional<send_obstacle> hold_reason{};
     int revision = 0;
     std::optional<base::time_point> approved_at{};
     bool is_stored = true; // false: only the editor's form has it so far

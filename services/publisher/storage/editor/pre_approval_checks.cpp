@@ -42,7 +42,7 @@ post_review check_post_facts_and_texts(db::transaction& tx, const post& post)
     std::set<std::string> model_findings;
     for (const auto& text : post.ai_generated_texts)
         for (const auto& error : validate_model_text(text, *out.current))
-            if (error.rule != "missing_slot")
+            if (error.rule != text_rule::missing_slot)
                 model_findings.insert(error.found);
     const auto published_at = was_published ? post.send_at : std::max(post.send_at, base::now());
     std::string warning_excerpts;

@@ -57,7 +57,7 @@ std::optional<base::time_point> from_unix_seconds(const nlohmann::json& seconds)
 nlohmann::json facts_to_json(const post_facts& facts)
 {
     auto out = nlohmann::json::object();
-    out["kind"] = facts.kind;
+    out["kind"] = base::name_of(facts.kind);
     out["title"] = facts.title;
     out["description"] = facts.description;
     out["course"] = facts.course;
@@ -82,7 +82,7 @@ nlohmann::json facts_to_json(const post_facts& facts)
 post_facts facts_from_json(const nlohmann::json& json)
 {
     post_facts out;
-    json.at("kind").get_to(out.kind);
+    out.kind = base::find_enum<subject_type>(json.at("kind").get<std::string>()).value();
     json.at("title").get_to(out.title);
     json.at("description").get_to(out.description);
     json.at("course").get_to(out.course);
@@ -108,7 +108,7 @@ post_facts facts_from_json(const nlohmann::json& json)
 }
 
 std::optional<post_facts> load_post_facts(
-    db::transaction& tx, std::string_view subject_kind, std::string_view subject_id, std::int64_t course_id)
+    db::transaction& tx, subject_type subject_kind, std::string_view subject_id, std::int64_t course_id)
 {
     const auto rows = tx.exec(select_subject_facts, subject_kind, subject_id, course_id);
     const auto json = db::get_optional<std::string>(rows[0], "facts");

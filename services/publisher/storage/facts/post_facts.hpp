@@ -22,7 +22,7 @@ namespace coursegate::publisher {
 // Empty if the subject is unknown, not of this course and its seller, not on sale, no longer free, or a show that
 // has ended. A cancelled show has facts until its planned end. `subject_id` may be any text.
 std::optional<post_facts> load_post_facts(
-    db::transaction& tx, std::string_view subject_kind, std::string_view subject_id, std::int64_t course_id);
+    db::transaction& tx, subject_type subject_kind, std::string_view subject_id, std::int64_t course_id);
 
 // The form that SQL's facts_of() gives and posts.approved_facts keeps: the members of `post_facts`, with prices as
 // {"RUB": 150000} in a currency's smallest part, and times in Unix seconds. Both conversions are lossless, so the
@@ -32,7 +32,7 @@ post_facts facts_from_json(const nlohmann::json& json);
 
 struct post_subject
 {
-    std::string kind;
+    subject_type kind = subject_type::none;
     std::string id;
     std::int64_t course_id = 0;
     std::string title;

@@ -45,10 +45,10 @@ bool store_background_image(
 std::optional<poster_image> find_background_image(db::transaction& tx, const post& post, bool with_file)
 {
     const auto rows = tx.exec(select_image, post.post_id, with_file,
-        post.subject_kind == "show" ? std::optional(post.subject_id) : std::nullopt);
+        post.subject_kind == subject_type::show ? std::optional(post.subject_id) : std::nullopt);
     if (rows.empty())
         return std::nullopt;
-    return poster_image{db::get<base::uuid>(rows[0], "picture_id"), db::get<std::string>(rows[0], "source"),
+    return poster_image{db::get<base::uuid>(rows[0], "picture_id"), db::get<image_source>(rows[0], "source"),
         db::get_bytes(rows[0], "jpeg")};
 }
 

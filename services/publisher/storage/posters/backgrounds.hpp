@@ -3,6 +3,7 @@
 
 #include "storage/editor/posts.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/images/image_reencoding.hpp"
@@ -21,12 +22,14 @@ inline constexpr images::limits image_limits{1600, 1600, 250 * 1024};
 bool store_background_image(
     db::transaction& tx, const base::uuid& post_id, std::string_view jpeg, bool is_ai_generated);
 
+BOOST_DEFINE_ENUM_CLASS(image_source, author, model, show)
+
 // What a poster is drawn on: the post's own image, else its show's poster.
 struct poster_image
 {
     base::uuid picture_id{};
-    std::string source; // "author", "model" or "show"
-    std::string jpeg;   // empty unless `with_file`
+    image_source source{};
+    std::string jpeg; // empty unless `with_file`
 };
 std::optional<poster_image> find_background_image(db::transaction& tx, const post& post, bool with_file);
 

@@ -211,56 +211,63 @@ bool is_contradicted_by_new_facts(const post& post, const post_facts& approved, 
     });
 }
 
-// Why a due post is not published now: "late_skipped", "show_began" and "show_cancelled" end it, a `hold_reason`
-// holds it. Empty: nothing blocks it.
-std::string_view find_blocking_reason(const post& post, const post_facts& approved,
+std::optional<send_obstacle> find_obstacle(const post& post, const post_facts& approved,
     const std::optional<post_facts>& current, base::time_point now, bool is_late)
 {
     if (const auto starts_at = current ? current->starts_at : approved.starts_at;
         starts_at && *starts_at <= now && !is_scheduled_after_start(post, approved))
-        return "show_began";
+        return send_obstacle::show_began;
     if (current && current->is_cancelled)
-        return "show_cancelled";
-    if (is_late && post.late_policy == "skip")
-        return "late_skipped";
+        return send_obstacle::show_cancelled;
+    if (is_late && post.late_policy == late_action::skip)
+        return send_obstacle::late_skipped;
     if (!current)
-        return "subject_gone";
+        return send_obstacle::subject_gone;
     auto changes = changed_material_facts(approved, *current);
     if (is_scheduled_after_start(post, approved) && current->prices.empty()) // the sale has ended by itself
-        std::erase(changes, "price");
+        std::erase(changes, material_fact::price);
     if (!changes.empty() &&
         (!post.skips_reapproval || is_contradicted_by_new_facts(post, approved, *current)))
-        return "facts_changed";
-    return is_late && post.late_policy == "ask" ? "late" : "";
+        return send_obstacle::facts_changed;
+    return is_late && post.late_policy == late_action::ask ? std::optional(send_obstacle::late)
+                                                           : std::nullopt;
 }
 
-void hold_or_skip_post(db::transaction& tx, post post, std::string_view blocking_reason, base::time_point now)
+std::string_view describe_obstacle(send_obstacle obstacle)
 {
     using texts::msg;
-    const bool is_missed = blocking_reason == "show_began" || blocking_reason == "show_cancelled" ||
-                           blocking_reason == "late_skipped";
-    post.state = is_missed ? post_state::done : post_state::held;
+    switch (obstacle) {
+    case send_obstacle::show_began:
+        return msg("The post about “{title}” was not published because the event has already started.");
+    case send_obstacle::late_skipped:
+        return msg("The post about “{title}” missed its scheduled time and was skipped, as you requested.");
+    case send_obstacle::subject_gone:
+    case send_obstacle::show_cancelled:
+        return msg("“{title}” is cancelled or no longer on sale, so the post was not published.");
+    case send_obstacle::late:
+        return msg("The post about “{title}” missed its scheduled time. Publish it now or cancel it.");
+    case send_obstacle::facts_changed:
+        break;
+    }
+    return msg("The price, time or venue of “{title}” has changed since you approved the post. Review the "
+               "post and approve it again.");
+}
+
+void hold_or_skip_post(db::transaction& tx, post post, send_obstacle obstacle, base::time_point now)
+{
+    using texts::msg;
+    const bool is_held = holds_post(obstacle);
+    post.state = is_held ? post_state::held : post_state::done;
     tx.exec(update_post_sending_state, post.post_id, post.state,
-        is_missed ? std::nullopt : std::optional(std::string(blocking_reason)));
-    if (is_missed)
-        tx.exec(update_placements_missed, post.post_id, std::string(blocking_reason));
-    const auto text =
-        blocking_reason == "show_began"
-            ? msg("The post about “{title}” was not published because the event has already started.")
-        : blocking_reason == "late_skipped"
-            ? msg("The post about “{title}” missed its scheduled time and was skipped, as you requested.")
-        : blocking_reason == "subject_gone" || blocking_reason == "show_cancelled"
-            ? msg("“{title}” is cancelled or no longer on sale, so the post was not published.")
-        : blocking_reason == "late"
-            ? msg("The post about “{title}” missed its scheduled time. Publish it now or cancel it.")
-            : msg("The price, time or venue of “{title}” has changed since you approved the post. Review the "
-                  "post and approve it again.");
+        is_held ? std::optional(obstacle) : std::nullopt);
+    if (!is_held)
+        tx.exec(update_placements_missed, post.post_id, obstacle);
     notify_approvers(tx, post,
         events::notification_requested(events::sender::school(), {},
             "stopped/" + base::to_string(post.post_id) + "/" + base::to_iso8601(now),
-            blocking_reason == "facts_changed" ? msg("A post is awaiting approval")
-                                               : msg("A post was not published"),
-            text, {{"title", post.subject_title}}));
+            obstacle == send_obstacle::facts_changed ? msg("A post is awaiting approval")
+                                                     : msg("A post was not published"),
+            describe_obstacle(obstacle), {{"title", post.subject_title}}));
 }
 
 } // namespace
@@ -288,20 +295,20 @@ void dispatch_due_post(db::transaction& tx, const publish_context& ctx, const ba
     const auto late_at = db::get<base::time_point>(due[0], "late_at");
     const auto current = load_post_facts(tx, post->subject_kind, post->subject_id, post->course_id);
     const auto approved = db::get<std::string>(due[0], "approved_facts");
-    const auto blocking_reason = find_blocking_reason(
+    const auto obstacle = find_obstacle(
         *post, approved.empty() ? post_facts() : parse_stored_facts(approved), current, now, late_at <= now);
     metrics::get_counter("coursegate_posts_due_total", "Due posts processed, by outcome",
-        {{"outcome", blocking_reason.empty() ? "requested" : std::string(blocking_reason)}})
+        {{"outcome", std::string(obstacle ? base::name_of(*obstacle) : "requested")}})
         .increment();
-    if (!blocking_reason.empty() || !current) {
-        hold_or_skip_post(tx, *post, blocking_reason, now);
+    if (obstacle || !current) {
+        hold_or_skip_post(tx, *post, obstacle.value_or(send_obstacle::subject_gone), now);
         return;
     }
     for (const auto& channel_id :
         db::column<base::uuid>(tx.exec(update_placements_forbidden, post_id), "channel_id"))
         notify_delivery_problem(tx, *post, placement_state::refused, channel_id, now);
     auto not_after = current->starts_at > now ? current->starts_at : std::nullopt;
-    if (post->late_policy != "send")
+    if (post->late_policy != late_action::send)
         not_after = std::min(late_at, not_after.value_or(late_at));
     const auto requested_rows =
         tx.exec(update_placements_asked, post_id, facts_to_json(*current).dump(), not_after);
@@ -325,9 +332,8 @@ void sync_outdated_placements(db::transaction& tx, const publish_context& ctx, c
     for (const auto& row : tx.exec(select_scheduled_post, post_id)) { // asked now, there is time to answer
         const auto now = db::get<base::time_point>(row, "now");
         const auto approved = parse_stored_facts(db::get<std::string>(row, "approved_facts"));
-        if (const auto blocking_reason = find_blocking_reason(*post, approved, current, now, false);
-            blocking_reason == "facts_changed")
-            hold_or_skip_post(tx, *post, blocking_reason, now);
+        if (find_obstacle(*post, approved, current, now, false) == send_obstacle::facts_changed)
+            hold_or_skip_post(tx, *post, send_obstacle::facts_changed, now);
     }
     const auto json = current ? std::optional(facts_to_json(*current).dump()) : std::nullopt;
     for (const auto& row : tx.exec(select_outdated_placements, post_id, json)) {

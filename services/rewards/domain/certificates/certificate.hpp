@@ -2,6 +2,7 @@
 #pragma once
 
 #include "domain/certificates/document_content.hpp"
+#include "domain/certificates/requirements.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/enums.hpp"
@@ -36,7 +37,7 @@ struct certificate
     base::uuid user_id{};
     std::string code;
     certificate_state state = certificate_state::earned;
-    std::vector<std::string> missing;
+    std::vector<requirement> missing;
     base::time_point earned_at{};
     bool is_past_graduate = false;
     std::optional<base::time_point> issued_at{};

@@ -32,7 +32,7 @@ issuance_action next_issuance_action(const certificate_template& definition, con
         return issuance_action::none;
     if (missing.empty())
         return issuance_action::issue;
-    return requirement_names(missing) == student.missing ? issuance_action::none : issuance_action::wait;
+    return missing == student.missing ? issuance_action::none : issuance_action::wait;
 }
 
 bool finished_before_enabled(const certificate_template& definition, const issuance_state& student)

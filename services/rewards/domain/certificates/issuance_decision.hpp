@@ -19,7 +19,7 @@ struct issuance_state
     candidate facts;
     std::optional<base::uuid> certificate_id{}; // nullopt: there is no row
     std::optional<certificate_state> state{};
-    std::vector<std::string> missing{};
+    std::vector<requirement> missing{};
     std::optional<base::uuid> order_id{};
     bool is_refunded = false; // a refund has revoked it
     bool is_key_compromised = false;

@@ -48,7 +48,7 @@ bool most_rows_have_cells(const input::table& table, std::size_t cells)
 
 parsed_questions detect_format_and_parse(std::string_view text, const true_false_labels& labels)
 {
-    parsed_questions lines{"lines", parse_question_lines(text)};
+    parsed_questions lines{question_format::lines, parse_question_lines(text)};
     const auto answered = std::ranges::count_if(lines.drafts, [](const question_draft& draft) {
         return std::ranges::any_of(draft.parsed.options, &option::is_correct);
     });
@@ -67,13 +67,13 @@ parsed_questions detect_format_and_parse(std::string_view text, const true_false
     const bool is_from_sheet = cells.separator == '\t' && most_rows_have_cells(cells, 3);
     if (table.heading.empty() && !is_from_sheet) {
         if (count_gift_markers(text) > answered)
-            return {"gift", parse_moodle_gift(text, labels)};
+            return {question_format::gift, parse_moodle_gift(text, labels)};
         const bool has_options = std::ranges::any_of(
             lines.drafts, [](const question_draft& draft) { return !draft.parsed.options.empty(); });
         if (has_options || !most_rows_have_cells(cells, cells.separator == ',' ? 3 : 2))
             return lines;
     }
-    return {"table", std::move(table.drafts), std::move(table.heading)};
+    return {question_format::table, std::move(table.drafts), std::move(table.heading)};
 }
 
 } // namespace
@@ -83,7 +83,8 @@ std::string parsed_questions::invalid_questions_text() const
     std::string out;
     for (const auto& d : drafts)
         if (!d.error.empty())
-            out += format == "table" ? d.source : std::string(base::trimmed(d.source)) + "\n\n";
+            out +=
+                format == question_format::table ? d.source : std::string(base::trimmed(d.source)) + "\n\n";
     return out.empty() ? out : heading + out;
 }
 

@@ -4,6 +4,7 @@
 #include "domain/exams/moodle_gift_parser.hpp"
 #include "domain/exams/question_validation.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/input/error_message.hpp"
 
 #include <string>
@@ -14,9 +15,12 @@ namespace coursegate::rewards {
 
 inline constexpr std::size_t max_pasted_lines = 10'000;
 
+// `gift` is Moodle's GIFT.
+BOOST_DEFINE_ENUM_CLASS(question_format, lines, gift, table)
+
 struct parsed_questions
 {
-    std::string format{};                 // "gift", "lines" or "table"
+    question_format format{};
     std::vector<question_draft> drafts{}; // checked, but not compared with an exam
     std::string heading{};                // of a table
 

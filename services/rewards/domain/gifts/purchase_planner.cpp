@@ -49,14 +49,14 @@ std::optional<reason> check_gift_available(
                                 : rule.gift_id         ? rule.max_price_stars
                                                        : std::nullopt;
     if (approved_price && *approved_price != gift.stars)
-        return reason{"price_changed", gift.stars, approved_price};
+        return reason{reason_code::price_changed, gift.stars, approved_price};
     if (!matches_filters(rule, gift) || rule.gift_id.value_or(gift.gift_id) != gift.gift_id ||
         (!occasion.user_id && occasion.id != gift.gift_id))
-        return reason{"no_gift_fits"};
+        return reason{reason_code::no_gift_fits};
     if (rule.channel && gift.total)
-        return reason{"limited_for_channel"};
+        return reason{reason_code::limited_for_channel};
     if (gift.remaining && *gift.remaining <= spent.count_pending_gifts(gift.gift_id))
-        return reason{"sold_out"};
+        return reason{reason_code::sold_out};
     return std::nullopt;
 }
 
@@ -65,23 +65,23 @@ std::optional<reason> check_budget(
 {
     if (const auto n = spent.gifts_sent_by_rule(gift_rule.rule_id, expense.person) + 1;
         !expense.person.empty() && n > gift_rule.max_gifts_per_person.value_or(unbounded))
-        return reason{"over_person_limit", n, gift_rule.max_gifts_per_person};
+        return reason{reason_code::over_person_limit, n, gift_rule.max_gifts_per_person};
     if (const auto n = spent.stars_spent_by_rule(gift_rule.rule_id, base::time_point::min()) + expense.stars;
         n > gift_rule.max_total_stars.value_or(unbounded))
-        return reason{"over_total_limit", n, gift_rule.max_total_stars};
+        return reason{reason_code::over_total_limit, n, gift_rule.max_total_stars};
     if (const auto n = spent.stars_spent_by_rule(gift_rule.rule_id, snapshot.now - one_day) + expense.stars;
         n > gift_rule.max_stars_per_day.value_or(unbounded))
-        return reason{"over_day_limit", n, gift_rule.max_stars_per_day};
+        return reason{reason_code::over_day_limit, n, gift_rule.max_stars_per_day};
     if (const auto n = spent.stars_spent_by_bot(snapshot.now - one_day) + expense.stars;
         n > snapshot.max_stars_per_day)
-        return reason{"over_limit", n, snapshot.max_stars_per_day};
+        return reason{reason_code::over_limit, n, snapshot.max_stars_per_day};
     const auto for_rule = spendable_stars(snapshot, spent, gift_rule);
     if (!for_rule)
-        return reason{"balance_unknown"};
+        return reason{reason_code::balance_unknown};
     if (const auto by_hand = spendable_stars(snapshot, spent, rule{}).value_or(0); expense.stars > by_hand)
-        return reason{"not_enough_stars", expense.stars, by_hand};
+        return reason{reason_code::not_enough_stars, expense.stars, by_hand};
     if (expense.stars > *for_rule)
-        return reason{"kept_for_refunds", expense.stars, for_rule};
+        return reason{reason_code::kept_for_refunds, expense.stars, for_rule};
     return std::nullopt;
 }
 
@@ -89,13 +89,13 @@ std::optional<reason> check_occasion_eligible(
     const bot_snapshot& snapshot, const rule& rule, const occasion& occasion)
 {
     if (rule.stop_reason)
-        return reason{"rule_stopped"};
+        return reason{reason_code::rule_stopped};
     if (occasion.at < rule.since)
-        return reason{"before_rule"};
+        return reason{reason_code::before_rule};
     if (!rule.requires_approval && occasion.failed_at && *occasion.failed_at > snapshot.now - one_day)
-        return reason{"tried_recently"};
+        return reason{reason_code::tried_recently};
     if (snapshot.catalog.empty())
-        return reason{"catalog_unknown"};
+        return reason{reason_code::catalog_unknown};
     return std::nullopt;
 }
 
@@ -108,7 +108,7 @@ decision choose_gift(const bot_snapshot& snapshot, const std::vector<const gift*
     const auto named = occasion.approved_gift ? occasion.approved_gift->gift_id
                        : occasion.user_id     ? rule.gift_id
                                               : occasion.id;
-    decision out{.skip_reason = reason{named ? "gone" : "no_gift_fits"}};
+    decision out{.skip_reason = reason{named ? reason_code::gone : reason_code::no_gift_fits}};
     const auto fits = [&](const gift& gift) {
         return named ? *named == gift.gift_id : matches_filters(rule, gift);
     };
@@ -131,9 +131,9 @@ decision choose_gift(const bot_snapshot& snapshot, const std::vector<const gift*
             skip_reason = check_budget(snapshot, spent, rule, expense);
         // These two come last: they promise that the gift follows once they are over.
         if (!skip_reason && spent.is_pending(expense.gift_id, expense.receiver))
-            return {.chosen_gift = *gift, .skip_reason = reason{"earlier_unsettled"}};
+            return {.chosen_gift = *gift, .skip_reason = reason{reason_code::earlier_unsettled}};
         if (!skip_reason && !rule.channel && !occasion.has_started_bot)
-            return {.chosen_gift = *gift, .skip_reason = reason{"no_chat_with_bot"}};
+            return {.chosen_gift = *gift, .skip_reason = reason{reason_code::no_chat_with_bot}};
         if (!skip_reason)
             return {.chosen_gift = *gift};
         if (!out.chosen_gift || gift->stars <= out.chosen_gift->stars)

@@ -32,7 +32,7 @@ struct occasion
     std::optional<base::time_point> failed_at{}; // the last purchase that failed
     std::optional<gift> approved_gift{}; // the author has agreed to this gift at this price, and no other
 
-    std::string_view kind() const { return user_id ? on_certificate : on_new_gift; }
+    occasion_kind kind() const { return user_id ? occasion_kind::certificate : occasion_kind::new_gift; }
 };
 
 // One bot at one moment.

@@ -1,14 +1,16 @@
 // A Telegram gift, and a gift rule: its trigger, recipient, filters and spending limits.
 #pragma once
 
+#include "domain/gifts/skip_reasons.hpp"
+
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 
 namespace coursegate::rewards::gifts {
 
@@ -16,8 +18,8 @@ namespace coursegate::rewards::gifts {
 inline constexpr std::chrono::hours thirty_days{24 * 30};
 inline constexpr std::chrono::hours one_day{24};
 
-inline constexpr std::string_view on_certificate = "certificate";
-inline constexpr std::string_view on_new_gift = "new_gift";
+// Column: rewards.gift_rules.occasion.
+BOOST_DEFINE_ENUM_CLASS(occasion_kind, certificate, new_gift)
 
 struct gift
 {
@@ -35,7 +37,7 @@ struct rule
 {
     base::uuid rule_id{}; // nil: manual gifts
     std::string bot{};
-    std::string occasion{on_certificate};
+    occasion_kind occasion = occasion_kind::certificate;
     std::optional<std::int64_t> course_id{}; // certificates for this course only
     std::optional<std::string> gift_id{}; // this gift only; the bounds are then the price that the author saw
     std::optional<std::int64_t> min_price_stars{}, max_price_stars{};
@@ -48,7 +50,7 @@ struct rule
     bool requires_approval = true;
     base::time_point since{}; // earlier occasions get nothing
     int version = 1;
-    std::optional<std::string> stop_reason{}; // a reason code
+    std::optional<reason_code> stop_reason{};
     std::optional<base::uuid> author_id{};
 };
 

@@ -45,9 +45,11 @@ public:
     {
         backtest out{
             gifts_ + std::ssize(waiting_), gifts_, spent_.stars_spent_by_bot(base::time_point::min())};
-        std::map<std::string, reason_count> by_code;
-        for (const auto& reason : reasons_)
-            by_code[reason.code] = {reason, by_code[reason.code].occasions + 1};
+        std::map<std::string_view, reason_count> by_code;
+        for (const auto& reason : reasons_) {
+            auto& counted = by_code[base::name_of(reason.code)];
+            counted = {reason, counted.occasions + 1};
+        }
         for (const auto& [code, counted] : by_code)
             out.not_sent_gifts.push_back(counted);
         return out;

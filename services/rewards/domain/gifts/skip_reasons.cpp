@@ -1,7 +1,7 @@
 #include "domain/gifts/skip_reasons.hpp"
 
-#include <algorithm>
-#include <array>
+#include <string>
+#include <string_view>
 
 namespace coursegate::rewards::gifts {
 namespace {
@@ -10,64 +10,83 @@ using texts::msg;
 
 struct reason_message
 {
-    std::string_view code;
     std::string_view plain;         // for Telegram's rejections, which name no values
     std::string_view with_values{}; // with the values that the planner compared
 };
 
-constexpr auto reason_messages = std::to_array<reason_message>({
-    {"refused_by_telegram", msg("Telegram rejected the gift.")},
-    {"rule_stopped", msg("The rule has stopped.")},
-    {"before_rule", msg("This happened before the rule was created.")},
-    {"tried_recently", msg("The last attempt failed. The rule retries after 24 hours.")},
-    {"catalog_unknown", msg("The bot cannot load the Telegram gift catalog right now.")},
-    {"gone", msg("Telegram no longer sells this gift.")},
-    {"no_gift_fits", msg("No gift matches the price and supply filters of this rule.")},
-    {"price_changed", msg("The gift price has changed."),
-        msg("The gift now costs {needed} ⭐ instead of {allowed} ⭐.")},
-    {"limited_for_channel", msg("Telegram does not allow sending limited-edition gifts to channels.")},
-    {"sold_out", msg("This Telegram gift is sold out.")},
-    {"earlier_unsettled", msg("The same gift is already being sent to this recipient.")},
-    {"over_person_limit", {},
-        msg("This would be gift number {needed} for this person, but the rule allows {allowed} per "
-            "person.")},
-    {"over_total_limit", {},
-        msg("The rule would spend {needed} ⭐ in total, over its limit of {allowed} ⭐.")},
-    {"over_day_limit", {},
-        msg("The rule would spend {needed} ⭐ in 24 hours, over its limit of {allowed} ⭐.")},
-    {"over_limit", msg("The bot has reached the daily gift limit for this school."),
-        msg("The bot would spend {needed} ⭐ in 24 hours, over the school limit of {allowed} ⭐.")},
-    {"balance_unknown", msg("The bot cannot check its balance right now, so purchases are paused.")},
-    {"not_enough_stars", msg("The bot does not have enough Stars."),
-        msg("The gift costs {needed} ⭐, but the bot has {allowed} ⭐ left.")},
-    {"kept_for_refunds", {},
-        msg("The gift costs {needed} ⭐, but rules can spend only {allowed} ⭐. The rest is reserved for "
-            "refunds.")},
-    {"no_chat_with_bot", msg("The student has not started the bot in Telegram yet.")},
-    {"bot_limit_reached", msg("The bot has reached the Telegram purchase limit for this gift.")},
-    {"receiver_declines", msg("The recipient does not accept gifts.")},
-    {"not_in_their_country", msg("Gifts are not available in the recipient's country.")},
-    {"not_in_channel", msg("The bot is not a member of the channel.")},
-    {"text_refused", msg("Telegram rejected the gift message.")},
-    {"unknown", msg("Telegram did not confirm whether the gift was paid for.")},
-    {"not_sent", msg("The bot could not reach Telegram for 24 hours.")},
-    {"not_your_stars", msg("The rule creator no longer has permission to spend Stars from this bot.")},
-});
+reason_message message_of(reason_code code)
+{
+    switch (code) {
+    case reason_code::rule_stopped:
+        return {msg("The rule has stopped.")};
+    case reason_code::before_rule:
+        return {msg("This happened before the rule was created.")};
+    case reason_code::tried_recently:
+        return {msg("The last attempt failed. The rule retries after 24 hours.")};
+    case reason_code::catalog_unknown:
+        return {msg("The bot cannot load the Telegram gift catalog right now.")};
+    case reason_code::gone:
+        return {msg("Telegram no longer sells this gift.")};
+    case reason_code::no_gift_fits:
+        return {msg("No gift matches the price and supply filters of this rule.")};
+    case reason_code::price_changed:
+        return {msg("The gift price has changed."),
+            msg("The gift now costs {needed} ⭐ instead of {allowed} ⭐.")};
+    case reason_code::limited_for_channel:
+        return {msg("Telegram does not allow sending limited-edition gifts to channels.")};
+    case reason_code::sold_out:
+        return {msg("This Telegram gift is sold out.")};
+    case reason_code::earlier_unsettled:
+        return {msg("The same gift is already being sent to this recipient.")};
+    case reason_code::over_person_limit:
+        return {
+            {}, msg("This would be gift number {needed} for this person, but the rule allows {allowed} per "
+                    "person.")};
+    case reason_code::over_total_limit:
+        return {{}, msg("The rule would spend {needed} ⭐ in total, over its limit of {allowed} ⭐.")};
+    case reason_code::over_day_limit:
+        return {{}, msg("The rule would spend {needed} ⭐ in 24 hours, over its limit of {allowed} ⭐.")};
+    case reason_code::over_limit:
+        return {msg("The bot has reached the daily gift limit for this school."),
+            msg("The bot would spend {needed} ⭐ in 24 hours, over the school limit of {allowed} ⭐.")};
+    case reason_code::balance_unknown:
+        return {msg("The bot cannot check its balance right now, so purchases are paused.")};
+    case reason_code::not_enough_stars:
+        return {msg("The bot does not have enough Stars."),
+            msg("The gift costs {needed} ⭐, but the bot has {allowed} ⭐ left.")};
+    case reason_code::kept_for_refunds:
+        return {{},
+            msg("The gift costs {needed} ⭐, but rules can spend only {allowed} ⭐. The rest is reserved for "
+                "refunds.")};
+    case reason_code::no_chat_with_bot:
+        return {msg("The student has not started the bot in Telegram yet.")};
+    case reason_code::bot_limit_reached:
+        return {msg("The bot has reached the Telegram purchase limit for this gift.")};
+    case reason_code::receiver_declines:
+        return {msg("The recipient does not accept gifts.")};
+    case reason_code::not_in_their_country:
+        return {msg("Gifts are not available in the recipient's country.")};
+    case reason_code::not_in_channel:
+        return {msg("The bot is not a member of the channel.")};
+    case reason_code::text_refused:
+        return {msg("Telegram rejected the gift message.")};
+    case reason_code::unknown:
+        return {msg("Telegram did not confirm whether the gift was paid for.")};
+    case reason_code::not_sent:
+        return {msg("The bot could not reach Telegram for 24 hours.")};
+    case reason_code::not_your_stars:
+        return {msg("The rule creator no longer has permission to spend Stars from this bot.")};
+    case reason_code::refused_by_telegram:
+        break;
+    }
+    return {msg("Telegram rejected the gift.")};
+}
 
 } // namespace
 
-std::vector<std::string_view> reason_codes()
-{
-    std::vector<std::string_view> out;
-    for (const auto& w : reason_messages)
-        out.push_back(w.code);
-    return out;
-}
-
 texts::phrase describe_skip_reason(const reason& reason)
 {
-    const auto found = std::ranges::find(reason_messages, reason.code, &reason_message::code);
-    const auto& entry = found == reason_messages.end() ? reason_messages.front() : *found;
+    const auto entry = message_of(reason.code);
     if (!reason.needed || !reason.allowed || entry.with_values.empty())
         return {entry.plain};
     return {entry.with_values,

@@ -68,7 +68,7 @@ async::task<http::response> revocation_list_route(const context& ctx, http::requ
     auto revoked = nlohmann::json::array();
     for (const auto& r : all)
         revoked.push_back({{"id", std::string(credential_id_prefix) + base::to_string(r.credential_id)},
-            {"revoked", true}, {"revocationReason", r.reason}});
+            {"revoked", true}, {"revocationReason", site::json_of(r.reason)}});
     const nlohmann::json out{{"id", ctx.site_url + std::string(revocations_path)},
         {"issuer", ctx.site_url + std::string(issuer_path)}, {"revokedCredential", std::move(revoked)}};
     co_return public_json_response(out.dump());

@@ -82,11 +82,11 @@ std::string holder_status_label(const site::page_translator& tr, const holder_ro
         break;
     }
     std::string missing;
-    for (const auto& requirement : row.missing)
-        missing +=
-            (missing.empty() ? "" : ", ") + tr.text(requirement == "exam"       ? msg("exam")
-                                                    : requirement == "purchase" ? msg("certificate purchase")
-                                                                                : msg("student name"));
+    for (const auto unmet : row.missing)
+        missing += (missing.empty() ? "" : ", ") + tr.text(unmet == requirement::exam ? msg("exam")
+                                                           : unmet == requirement::purchase
+                                                               ? msg("certificate purchase")
+                                                               : msg("student name"));
     return tr.text(msg("Pending: {missing}"), {{"missing", missing}});
 }
 
@@ -194,8 +194,8 @@ async::task<site::csv_chunk> next_holders_csv_chunk(const context& ctx, site::st
     site::csv_chunk out{"", rows.size() < csv_chunk_rows};
     for (const auto& holder : rows) {
         std::string missing;
-        for (const auto& requirement : holder.missing)
-            missing += (missing.empty() ? "" : " ") + requirement;
+        for (const auto& name : requirement_names(holder.missing))
+            missing += (missing.empty() ? "" : " ") + name;
         out.rows += csv.format_row({holder.name, site::display_email(holder.email), holder.title,
             std::string(base::api_name_of(holder.state)), missing, time(holder.earned_at),
             time(holder.issued_at), time(holder.revoked_at), holder.revocation_reason.value_or(""),

@@ -180,7 +180,7 @@ nlohmann::json holder_actions_data(const context& ctx, const certificate& certif
     const auto url = ctx.site_url + certificate_path(certificate.code);
     const auto share_text = tr.text(msg("My certificate: “{title}”"), {{"title", document.title}});
     return {{"code", certificate.code}, {"url", url}, {"is_shared", certificate.shared_at.has_value()},
-        {"in_app", viewer.auth.signed_in_by == "mini_app"}, {"pdf", certificate_pdf_path(certificate.code)},
+        {"in_app", viewer.is_in_mini_app()}, {"pdf", certificate_pdf_path(certificate.code)},
         {"linkedin", linkedin_add_certificate_url(document, ctx.site_url)}, {"news", share_text + " " + url},
         {"share_link", "https://t.me/share/url?url=" + base::percent_encode(url) +
                            "&text=" + base::percent_encode(share_text)},

@@ -185,7 +185,7 @@ async::task<http::response> import_questions_route(
                 draft.parsed.lesson_id = lesson_id;
             if (is_dry_run)
                 mark_duplicates(drafts, list_questions(tx, exam.exam_id));
-            nlohmann::json out{{"format", parsed.value->format},
+            nlohmann::json out{{"format", base::name_of(parsed.value->format)},
                 {"added", is_dry_run ? 0 : import_question_drafts(tx, by, exam, drafts)}};
             for (const auto& draft : drafts) {
                 out["questions"].push_back(question_draft_json(ctx, language, draft));

@@ -52,7 +52,8 @@ void add_import_preview(
     for (const auto& draft : parsed.drafts)
         if (!draft.is_duplicate)
             data[draft.is_new() ? "good" : "bad"].push_back(draft_row_data(ctx, viewer, draft));
-    data.update({{"is_preview", true}, {"is_" + parsed.format, true}, {"has_bad", data.contains("bad")}});
+    data.update({{"is_preview", true}, {"is_" + std::string(base::name_of(parsed.format)), true},
+        {"has_bad", data.contains("bad")}});
     if (const auto duplicate_count = std::ranges::count(parsed.drafts, true, &question_draft::is_duplicate);
         duplicate_count > 0)
         data["known"] = tr.plural(

@@ -103,7 +103,7 @@ nlohmann::json purchase_rows(
                 {"is_unknown", purchase.state == purchase_state::unknown},
                 {"is_by_rule", purchase.rule_id.has_value()},
                 {"sentence", purchase.reason ? translate(tr, describe_skip_reason({*purchase.reason})) : ""},
-                {"detail", purchase.reason == "refused_by_telegram" ? purchase.detail : ""}});
+                {"detail", purchase.reason == reason_code::refused_by_telegram ? purchase.detail : ""}});
         links.add_to(out.back(), purchase.channel ? std::nullopt : purchase.user_id,
             receiver.empty() ? tr.text(msg("someone")) : receiver);
     }
@@ -135,7 +135,7 @@ nlohmann::json approval_form_data(const site::page_translator& tr, const planner
     if (selected_count == 0)
         return out;
     const auto in_all = tr.number(stars);
-    out["heading"] = rule.occasion == on_new_gift
+    out["heading"] = rule.occasion == occasion_kind::new_gift
                          ? tr.plural(msg("{n} new gift"), msg("{n} new gifts"), selected_count)
                          : tr.plural(msg("{n} student completed a course"),
                                msg("{n} students completed a course"), selected_count);
@@ -189,8 +189,8 @@ void add_gift_plan_data(
         }
     data["reasons"] = skip_reasons_data(tr, planning, run, run.rules.size() - 1, view.links);
     data["has_reasons"] = !data["reasons"].empty();
-    data["has_strangers"] = std::ranges::any_of(
-        run.decisions, [](const decision& d) { return d.skip_reason == reason{"no_chat_with_bot"}; });
+    data["has_strangers"] = std::ranges::any_of(run.decisions,
+        [](const decision& d) { return d.skip_reason == reason{reason_code::no_chat_with_bot}; });
     data["nobody_waits"] = !data.contains("offers") && data["reasons"].empty();
     data["purchases"] = purchase_rows(tr, view.latest, view.links);
     data["has_purchases"] = !view.latest.empty();

@@ -44,7 +44,7 @@ nlohmann::json skip_reason_json(const std::optional<reason>& reason)
 {
     if (!reason)
         return nullptr;
-    return {{"code", reason->code}, {"needed", site::json_of(reason->needed)},
+    return {{"code", site::json_of(reason->code)}, {"needed", site::json_of(reason->needed)},
         {"allowed", site::json_of(reason->allowed)},
         {"message", texts::in_english(describe_skip_reason(*reason))}};
 }
@@ -69,7 +69,7 @@ rule parse_rule_body(site::body_reader& body)
         return body.optional_integer(name, 1, max_stars);
     };
     rule parsed;
-    parsed.occasion = body.text("occasion");
+    parsed.occasion = body.choice<occasion_kind>("occasion");
     parsed.course_id = body.optional_integer("course_id");
     parsed.gift_id = body.optional_text("gift_id");
     parsed.min_price_stars = number("min_price_stars");
@@ -120,7 +120,7 @@ api_response preview_gift_plan_route(const context& ctx, http::request& request,
         for (const auto& decision : run.decisions) {
             const auto& occasion = planning.occasions[decision.occasion];
             out["decisions"].push_back({{"rule_id", site::json_or_null(run.rules[decision.rule].rule_id)},
-                {"occasion", occasion.kind()}, {"occasion_id", occasion.id},
+                {"occasion", site::json_of(occasion.kind())}, {"occasion_id", occasion.id},
                 {"user_id", site::json_of(occasion.user_id)}, {"name", occasion.name},
                 {"gift", site::json_of(decision.chosen_gift)},
                 {"skip_reason", skip_reason_json(decision.skip_reason)}});

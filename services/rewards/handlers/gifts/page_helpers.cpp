@@ -44,7 +44,7 @@ std::string format_gift_label(
             tr, gift{"", listed == catalogue.end() ? "🎁" : listed->emoji, rule.max_price_stars.value_or(0)});
     }
     const texts::values arguments{{"gift", gift_label}, {"channel", rule.channel.value_or("")}};
-    if (rule.occasion == on_new_gift)
+    if (rule.occasion == occasion_kind::new_gift)
         return tr.text(msg("Send each new matching gift to {channel}"), arguments);
     return tr.text(rule.channel ? msg("On course completion: {gift} to {channel}")
                                 : msg("On course completion: {gift} to the student"),
@@ -54,8 +54,8 @@ std::string format_gift_label(
 std::string rule_status_text(const texts::localizer& tr, const rule& rule)
 {
     if (rule.stop_reason)
-        return translate(
-            tr, {describe_skip_reason({"rule_stopped"}), describe_skip_reason({*rule.stop_reason})});
+        return translate(tr,
+            {describe_skip_reason({reason_code::rule_stopped}), describe_skip_reason({*rule.stop_reason})});
     return tr.text(rule.requires_approval ? msg("This rule requires your approval.")
                                           : msg("This rule sends gifts automatically."));
 }
@@ -69,7 +69,7 @@ std::string format_star_balance(const texts::localizer& tr, const bot_snapshot& 
 {
     return snapshot.balance
                ? tr.text(msg("The bot has {stars} ⭐."), {{"stars", tr.number(*snapshot.balance)}})
-               : translate(tr, describe_skip_reason({"balance_unknown"}));
+               : translate(tr, describe_skip_reason({reason_code::balance_unknown}));
 }
 
 nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input& planning,
@@ -81,7 +81,7 @@ nlohmann::json skip_reasons_data(const texts::localizer& tr, const planner_input
         if (decision.rule != ordinal || !decision.skip_reason)
             continue;
         // Manual sending is not a rule that somebody made: earlier graduates are merely too long ago.
-        if (!run.rules[ordinal].rule_id.is_nil() || decision.skip_reason->code != "before_rule")
+        if (!run.rules[ordinal].rule_id.is_nil() || decision.skip_reason->code != reason_code::before_rule)
             by_sentence[translate(tr, describe_skip_reason(*decision.skip_reason))].push_back(
                 &planning.occasions[decision.occasion]);
     }

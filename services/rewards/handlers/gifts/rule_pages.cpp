@@ -35,7 +35,7 @@ std::string format_optional_number(const std::optional<std::int64_t>& number)
 
 rule_form_values rule_to_form_values(const rule& rule)
 {
-    return {rule.bot, rule.occasion, format_optional_number(rule.course_id),
+    return {rule.bot, std::string(base::name_of(rule.occasion)), format_optional_number(rule.course_id),
         rule.gift_id ? *rule.gift_id + "_" + format_optional_number(rule.max_price_stars) : "",
         rule.gift_id ? "" : format_optional_number(rule.min_price_stars),
         rule.gift_id ? "" : format_optional_number(rule.max_price_stars),
@@ -51,7 +51,8 @@ std::optional<std::int64_t> parse_optional_number(const std::string& text, const
 
 rule parse_rule_form(const rule_form_values& values, const bot& app)
 {
-    rule parsed{.occasion = values.occasion, .text = values.text};
+    rule parsed{
+        .occasion = site::validate_choice<occasion_kind>(values.occasion, "occasion"), .text = values.text};
     if (!values.course_id.empty())
         parsed.course_id = site::validate_stepik_id(values.course_id, "course_id");
     parsed.min_price_stars = parse_optional_number(values.min_price_stars, "min_price_stars");
@@ -136,7 +137,7 @@ nlohmann::json backtest_result_data(const site::page_translator& tr, const rule&
     const texts::values arguments{{"stars", tr.number(result.stars)}};
     nlohmann::json out;
     out["cost"] =
-        rule.occasion == on_new_gift
+        rule.occasion == occasion_kind::new_gift
             ? tr.plural(msg("{n} new gift in the last 30 days: {stars} ⭐."),
                   msg("{n} new gifts in the last 30 days: {stars} ⭐."), result.occasions, arguments)
             : tr.plural(msg("{n} course completion in the last 30 days: {stars} ⭐."),
@@ -172,7 +173,7 @@ page_response render_rule_page(const context& ctx, const visitor& viewer, rule_r
     nlohmann::json data{{"typed", site::json_of(values)}, {"fault", request.error},
         {"bot_path", admin_page_path(view.for_bot)},
         {"action", admin_page_path(rule{.rule_id = request.rule_id})}, {"heading", tr.text(msg("New rule"))},
-        {"is_for_new_gift", values.occasion == on_new_gift},
+        {"is_for_new_gift", base::find_enum<occasion_kind>(values.occasion) == occasion_kind::new_gift},
         {"balance", format_star_balance(tr, view.planning.snapshot)},
         {"has_more", values.gift_id.empty() || !values.channel.empty()},
         {"is_tried", request.sent.has_value()}};

@@ -37,18 +37,18 @@ void notify_certificate_holder(db::transaction& tx, const certificate_template& 
     outbox::add(tx, "rewards", notification);
 }
 
-certificate_notification missing_step_notification(
-    const certificate_template& definition, const std::string& first)
+certificate_notification missing_step_notification(const certificate_template& definition, requirement first)
 {
-    if (first == "exam")
-        return {first, msg("Take the exam to earn your certificate"),
+    const std::string key(base::name_of(first));
+    if (first == requirement::exam)
+        return {key, msg("Take the exam to earn your certificate"),
             msg("You have passed all lessons. The certificate “{title}” also requires the exam."),
             msg("Go to exam"), "/exams/" + base::to_string(definition.exam_id.value())};
-    if (first == "purchase")
-        return {first, msg("You have earned a certificate"),
+    if (first == requirement::purchase)
+        return {key, msg("You have earned a certificate"),
             msg("You have met all requirements for the certificate “{title}”. You can buy it now."),
             msg("View certificate"), "/certificates"};
-    return {first, msg("Your certificate needs your name"),
+    return {key, msg("Your certificate needs your name"),
         msg("You have earned the certificate “{title}”. Enter your name as it should appear on it."),
         msg("Add your name"), "/certificates"};
 }

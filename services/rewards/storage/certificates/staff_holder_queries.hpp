@@ -28,7 +28,7 @@ struct holder_row
     std::string email;
     std::string code;
     certificate_state state = certificate_state::earned;
-    std::vector<std::string> missing;
+    std::vector<requirement> missing;
     int version = 0;
     bool is_shared = false;
     base::time_point earned_at{};

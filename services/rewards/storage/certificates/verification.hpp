@@ -38,7 +38,7 @@ verification verify_jws(db::transaction& tx, std::string_view jws);
 struct revocation
 {
     base::uuid credential_id{};
-    std::string reason; // "revoked", "replaced"
+    authenticity reason = authenticity::revoked; // or `replaced`
 };
 
 // Every signed version that is no longer valid.

@@ -39,8 +39,8 @@ constexpr db::statement delete_old_catalog_changes{"gifts.delete_old_catalog_cha
         select from rewards.gift_catalog_changes n where n.bot = s.bot and n.gift_id = s.gift_id
             and n.change_id > s.change_id and n.seen_at < now() - interval '90 days'))"};
 
-constexpr db::statement select_sticker_names{
-    "gifts.select_sticker_names", "select gift_id, kind, sha256 from telegram.v_gift_stickers"};
+constexpr db::statement select_sticker_names{"gifts.select_sticker_names",
+    "select gift_id, kind = 'thumbnail' as is_thumbnail, sha256 from telegram.v_gift_stickers"};
 
 constexpr db::statement select_sticker{"gifts.select_sticker",
     "select content_type, content from telegram.v_gift_stickers where sha256 = $1 limit 1"};
@@ -82,7 +82,7 @@ std::map<std::string, sticker_names> stickers_by_gift(db::transaction& tx)
     std::map<std::string, sticker_names> out;
     for (const auto& row : tx.exec(select_sticker_names)) {
         auto& names = out[db::get<std::string>(row, "gift_id")];
-        (db::get<std::string>(row, "kind") == "thumbnail" ? names.thumbnail : names.animation) =
+        (db::get<bool>(row, "is_thumbnail") ? names.thumbnail : names.animation) =
             db::get<std::string>(row, "sha256");
     }
     return out;

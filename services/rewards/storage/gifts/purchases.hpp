@@ -45,7 +45,7 @@ struct purchase
     std::string gift_id, emoji;
     std::int64_t stars = 0;
     purchase_state state = purchase_state::requested;
-    std::optional<std::string> reason;
+    std::optional<reason_code> reason;
     std::string detail; // Telegram's error message
     base::time_point requested_at{};
 };
@@ -93,7 +93,7 @@ struct purchase_outcome
 {
     std::optional<base::uuid> rule_id;
     purchase_state state = purchase_state::requested;
-    std::optional<std::string> reason;
+    std::optional<reason_code> reason;
     bool was_asked = false; // false: it was unknown or not done
 };
 

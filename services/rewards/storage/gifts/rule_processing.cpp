@@ -59,7 +59,7 @@ void notify_bot_manager(db::transaction& tx, const bot& app, const base::uuid& u
     outbox::add(tx, "rewards", notification);
 }
 
-void stop_rule(db::transaction& tx, const bot& app, const base::uuid& rule_id, const std::string& code)
+void stop_rule(db::transaction& tx, const bot& app, const base::uuid& rule_id, reason_code code)
 {
     for (const auto& row : tx.exec(update_stopped, rule_id, code))
         if (const auto author_id = db::get_optional<base::uuid>(row, "author_id"))
@@ -74,15 +74,15 @@ void stop_failing_rules(db::transaction& tx, const bot& app)
         if (!outcome.rule_id || !outcome.was_asked || outcome.state == purchase_state::done)
             continue;
         const auto code =
-            outcome.state == purchase_state::unknown || outcome.reason == "unknown"
-                ? "unknown"
-                : db::get_first<std::string>(tx.exec(select_third_refusal, *outcome.rule_id), "reason");
+            outcome.state == purchase_state::unknown || outcome.reason == reason_code::unknown
+                ? reason_code::unknown
+                : db::get_first<reason_code>(tx.exec(select_third_refusal, *outcome.rule_id), "reason");
         if (code)
             stop_rule(tx, app, *outcome.rule_id, *code);
     }
     for (const auto& r : list_rules(tx, app))
         if (!r.requires_approval && !r.stop_reason && !may_spend_stars(tx, r.author_id.value(), app))
-            stop_rule(tx, app, r.rule_id, "not_your_stars");
+            stop_rule(tx, app, r.rule_id, reason_code::not_your_stars);
 }
 
 void notify_new_gifts(db::transaction& tx, const bot& app)
@@ -152,7 +152,7 @@ void execute_gift_plan(db::transaction& tx, const bot& app, const planner_input&
         const auto& rule = run.rules[decision.rule];
         const auto& occasion = planning.occasions[decision.occasion];
         if (decision.skip_reason) {
-            if (!rule.requires_approval && decision.skip_reason->code == "no_chat_with_bot")
+            if (!rule.requires_approval && decision.skip_reason->code == reason_code::no_chat_with_bot)
                 students_to_invite.emplace(occasion.user_id.value(), occasion.courses.at(0));
         }
         else if (rule.requires_approval) {

@@ -93,7 +93,6 @@ std::pair<bot, rule> load_own_rule(
 rule validate_rule(rule rule, const bot& app)
 {
     rule.bot = app.name;
-    site::validate_one_of(rule.occasion, "occasion", {on_certificate, on_new_gift});
     if (rule.course_id && std::ranges::count(app.courses, *rule.course_id) == 0)
         throw invalid_field_error("course_id", msg("This bot is not connected to that course."));
     if (rule.gift_id)
@@ -108,7 +107,7 @@ rule validate_rule(rule rule, const bot& app)
             throw invalid_field_error(field, msg("The maximum cannot be less than the minimum."));
     if (rule.channel)
         rule.channel = normalize_channel_name(*rule.channel);
-    if (rule.occasion == on_new_gift) {
+    if (rule.occasion == occasion_kind::new_gift) {
         if (!rule.channel)
             throw invalid_field_error(
                 "channel", msg("A rule for newly released gifts requires a recipient channel."));

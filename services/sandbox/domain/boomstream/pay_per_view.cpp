@@ -161,7 +161,7 @@ base::result<void> project::remove_subscription(std::string_view code)
 }
 
 base::result<project::added> project::add_buyer(const buyer_request& request, base::time_point now,
-    seeded_random& random, bool reuse_email, same_email rule)
+    seeded_random& random, bool reuse_email, same_email_handling rule)
 {
     auto* const subscription = find_mutable_subscription(request.subscription);
     if (subscription == nullptr)
@@ -185,12 +185,12 @@ base::result<project::added> project::add_buyer(const buyer_request& request, ba
         if (same != subscription->buyers.end())
             hash = same->hash;
     }
-    if (!request.hash.empty() && rule != same_email::second &&
+    if (!request.hash.empty() && rule != same_email_handling::second &&
         find_live_buyer(*subscription, request.hash) == nullptr)
     {
         const auto old = std::ranges::find_if(subscription->buyers,
             [&](const buyer& buyer) { return buyer.live && buyer.email == request.email; });
-        if (old != subscription->buyers.end() && rule == same_email::kept)
+        if (old != subscription->buyers.end() && rule == same_email_handling::kept)
             hash = old->hash;
         else if (old != subscription->buyers.end()) {
             subscription->by_hash.erase(old->hash);

@@ -7,6 +7,7 @@
 #include "coursegate/base/result.hpp"
 #include "domain/boomstream/sample_videos.hpp"
 #include "domain/seeded_random.hpp"
+#include "domain/simulation_settings.hpp"
 
 #include <cstdint>
 #include <deque>
@@ -62,6 +63,7 @@ enum class subscription_kind
     single, // a buyer gets the one video they were added with
     group,  // a buyer gets every video of the subscription
 };
+BOOST_DESCRIBE_ENUM(subscription_kind, group, single)
 
 struct subscription
 {
@@ -124,14 +126,6 @@ public:
     base::result<void> detach_media(std::string_view code, std::string_view media);
     base::result<void> remove_subscription(std::string_view code); // unknown_subscription
 
-    // What happens to a live buyer when its email is sent with another hash. We don't know what the real Boomstream
-    // does.
-    enum class same_email
-    {
-        second,   // a second buyer is added
-        replaced, // the buyer gets the new hash
-        kept,     // the buyer keeps the old hash, and the response has that hash
-    };
     struct added
     {
         const sandbox::buyer* buyer = nullptr;
@@ -141,7 +135,7 @@ public:
     // `reuse_email` is set and a buyer with this email is live. Errors: unknown_subscription, unknown_media,
     // bad_value.
     base::result<added> add_buyer(const buyer_request& request, base::time_point now, seeded_random& random,
-        bool reuse_email, same_email rule = same_email::second);
+        bool reuse_email, same_email_handling rule = same_email_handling::second);
     // Errors: unknown_subscription, unknown_buyer, bad_value.
     base::result<const buyer*> update_buyer(const buyer_request& request, base::time_point now);
     base::result<void> delete_buyer(std::string_view code, std::string_view hash, base::time_point now);

@@ -179,11 +179,11 @@ reversal& stripe_checkout::create_refund(
     auto& out = refunds_.emplace_back(reversal_of(session, "re_", cents));
     out.metadata = std::move(extra);
     out.made_by = std::move(by);
-    out.status =
-        settings_.stripe_refunds == "succeeded" ? reversal_status::succeeded : reversal_status::pending;
+    out.status = settings_.stripe_refunds == stripe_refund_result::succeeded ? reversal_status::succeeded
+                                                                             : reversal_status::pending;
     session.refunded += cents;
     emit_event("refund.created", session, &out);
-    if (settings_.stripe_refunds == "failed")
+    if (settings_.stripe_refunds == stripe_refund_result::failed)
         settle_refund(out, "insufficient_funds");
     return out;
 }

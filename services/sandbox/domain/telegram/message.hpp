@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "domain/telegram/gift.hpp"
 #include "domain/telegram/keyboard.hpp"
 #include "domain/telegram/text_formatting.hpp"
@@ -13,14 +14,17 @@
 
 namespace coursegate::sandbox::telegram {
 
+// `unavailable`: Telegram has no gifts in the person's country.
+BOOST_DEFINE_ENUM_CLASS(gift_acceptance, accepted, declined, unavailable)
+
 struct account
 {
     std::int64_t id = 0;
     bool is_bot = false;
     std::string first_name, last_name, username, language;
-    std::string phone;              // shared only when the person wants to
-    bool is_deactivated = false;    // deleted by its owner
-    std::string gifts = "accepted"; // "declined"; "unavailable" in the person's country
+    std::string phone;           // shared only when the person wants to
+    bool is_deactivated = false; // deleted by its owner
+    gift_acceptance gifts = gift_acceptance::accepted;
 };
 
 struct file

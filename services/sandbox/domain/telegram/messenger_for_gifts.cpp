@@ -56,9 +56,9 @@ void messenger::check_gift_receiver(bot& bot, const bought_gift& order)
         throw bad_request("user not found");
     if (find_chat(person->id, bot) == nullptr && !shares_group(person->id, bot))
         throw bad_request("Have no access to the gift receiver");
-    if (person->gifts == "declined")
+    if (person->gifts == gift_acceptance::declined)
         throw bad_request("USER_DISALLOWED_STARGIFTS");
-    if (person->gifts == "unavailable")
+    if (person->gifts == gift_acceptance::unavailable)
         throw bad_request("USER_GIFT_UNAVAILABLE");
 }
 

@@ -158,8 +158,9 @@ refund& yookassa_shop::create_refund(
     payment.refunded += amount;
     refund_indexes_.emplace(refund.id, refunds_.size());
     auto& out = refunds_.emplace_back(std::move(refund));
-    if (settings_.yookassa_refunds != "pending")
-        settle_refund(out, settings_.yookassa_refunds == "canceled" ? "insufficient_funds" : "");
+    if (settings_.yookassa_refunds != yookassa_refund_result::pending)
+        settle_refund(
+            out, settings_.yookassa_refunds == yookassa_refund_result::canceled ? "insufficient_funds" : "");
     return out;
 }
 

@@ -27,14 +27,12 @@ struct boomstream_api::impl
     // The three shapes a list is known to come in. XML has one.
     json apply_list_shape(json list)
     {
-        const auto& setting = state.settings.list_shape;
-        const int shape = setting == "item_list"     ? 1
-                          : setting == "item_object" ? 2
-                          : setting == "rotating"    ? rotation++ % 3
-                                                     : 0;
-        if (shape == 0)
+        auto shape = state.settings.list_shape;
+        if (shape == json_list_shape::rotating)
+            shape = static_cast<json_list_shape>(rotation++ % 3);
+        if (shape == json_list_shape::array)
             return list;
-        if (shape == 2 && list.size() == 1)
+        if (shape == json_list_shape::item_object && list.size() == 1)
             return json{{"Item", list.front()}};
         return json{{"Item", std::move(list)}};
     }
@@ -61,7 +59,7 @@ struct boomstream_api::impl
             // Includes the key if it was in the query, as the real API does.
             body["RequestURI"] = input.request_uri;
         }
-        if (state.settings.numbers == "strings")
+        if (state.settings.numbers == number_style::strings)
             numbers_to_strings(body);
         if (input.wants_json)
             return http::response::text(200, body.dump(-1, ' ', false, json::error_handler_t::replace),
@@ -109,12 +107,8 @@ struct boomstream_api::impl
             throw failure{"Invalid parameter value: email " + request.email};
         if (state.settings.quota_exceeded)
             throw failure{"Buyer limit exceeded"};
-        const auto& setting = state.settings.same_email;
-        const auto rule = setting == "replaced" ? project::same_email::replaced
-                          : setting == "kept"   ? project::same_email::kept
-                                                : project::same_email::second;
-        const auto result =
-            project.add_buyer(request, state.now(), state.random, !state.settings.duplicate_buyers, rule);
+        const auto result = project.add_buyer(
+            request, state.now(), state.random, !state.settings.duplicate_buyers, state.settings.same_email);
         if (!result)
             throw failure{error_message_of(result.error())};
         info.detail = request.subscription + (result->is_new ? " + " : " = ") + request.email;
@@ -225,10 +219,11 @@ struct boomstream_api::impl
                 throw failure{"Invalid parameter value: subscription_type"};
             subscription.type = *type;
         }
-        if (const auto kind = input.optional("type")) {
-            if (*kind != "single" && *kind != "group")
+        if (const auto word = input.optional("type")) {
+            const auto kind = base::find_enum<subscription_kind>(*word);
+            if (!kind)
                 throw failure{"Invalid parameter value: type"};
-            subscription.kind = *kind == "group" ? subscription_kind::group : subscription_kind::single;
+            subscription.kind = *kind;
         }
         if (const auto period = input.integer("period"))
             subscription.period_days = *period;

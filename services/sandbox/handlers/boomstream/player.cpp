@@ -28,7 +28,7 @@ std::string device_of(world& state, const http::request& request)
 {
     if (state.settings.false_assumption == "B9")
         return state.random.next_digits(9);
-    if (state.settings.player_cookie == "unused")
+    if (state.settings.player_cookie == cookie_use::unused)
         return request.headers.get("X-Device")
             .value_or(request.headers.get("User-Agent").value_or("") + "|" + request.remote_address);
     const auto cookies = request.headers.get("Cookie").value_or("");
@@ -103,7 +103,7 @@ http::response player_page(const world& state, int status, std::string_view resu
 )",
                     state.school.language, html_escaped(video.title),
                     status == 200 ? R"(<script type="module" src="/page/player.js"></script>)" : "", result,
-                    html_escaped(video.code), state.settings.seek,
+                    html_escaped(video.code), base::name_of(state.settings.seek),
                     state.settings.player_is_silent ? " data-silent" : "", content));
     out.headers.set("Content-Security-Policy", "default-src 'self'"); // any site may frame the player
     out.headers.set("Cache-Control", "no-store");
@@ -141,7 +141,7 @@ http::response show_player(world& state, const http::request& request, response_
         info.detail = code + " " + std::string(base::name_of(checked.state));
     auto out = page_for(state, code, checked);
     if (needs_cookie && checked.state == playback_result::plays) {
-        if (state.settings.player_cookie == "required")
+        if (state.settings.player_cookie == cookie_use::required)
             out = http::response::redirect(request.target + "&" + exchanged_parameter + "=1", 302);
         set_device_cookies(out, device);
     }

@@ -18,9 +18,12 @@ http::response add_model_responses(world& state, const http::request& request)
     fields all(request.body);
     auto responses = state.model.responses;
     for (auto& answer : all.objects("answers")) {
+        const auto ending = answer.one_of("ending", {"cut", "refusal", ""});
+        const auto error =
+            answer.one_of("error", {"rate_limit", "overloaded", "no_quota", "bad_request", ""});
         const model::scripted_response response{answer.text("when").value_or(""), answer.text("text"),
-            answer.one_of("ending", {"cut", "refusal", ""}).value_or(""),
-            answer.one_of("error", {"rate_limit", "overloaded", "no_quota", "bad_request", ""}).value_or(""),
+            base::find_enum<model::early_ending>(ending.value_or("")),
+            base::find_enum<model::api_error>(error.value_or("")),
             answer.integer("retry_after", 0, 86'400).value_or(1)};
         answer.reject_unknown();
         responses.push_back(response);

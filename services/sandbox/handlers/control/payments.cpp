@@ -212,8 +212,9 @@ http::response decline_payment(world& state, const http::request& request)
     body.reject_unknown();
     const auto payment = find_any_payment(state, request);
     if (payment.at_stripe != nullptr) {
-        if (!(reason == "expired" ? state.stripe.expire_session(*payment.at_stripe)
-                                  : state.stripe.decline_card(*payment.at_stripe, reason)))
+        const bool expires = reason == "expired"; // open set
+        if (!(expires ? state.stripe.expire_session(*payment.at_stripe)
+                      : state.stripe.decline_card(*payment.at_stripe, reason)))
             throw conflict_error("payment", "the payment is already paid or closed");
         return control_response(payment_summary_json(state, payment));
     }

@@ -3,6 +3,7 @@
 #include "handlers/control/routes.hpp"
 
 #include <algorithm>
+#include <type_traits>
 #include <variant>
 
 namespace coursegate::sandbox {
@@ -11,8 +12,12 @@ using json = nlohmann::ordered_json;
 
 namespace {
 
+template <class... T>
+using member_of_settings = std::variant<T settings::*...>;
+using setting_field = member_of_settings<int, bool, std::string, submission_listing, json_list_shape,
+    number_style, same_email_handling, seek_unit, cookie_use, yookassa_refund_result, stripe_refund_result>;
+
 // The settings by name: what GET shows and PUT understands.
-using setting_field = std::variant<int settings::*, bool settings::*, std::string settings::*>;
 struct setting_spec
 {
     const char* name;
@@ -48,27 +53,26 @@ const std::vector<setting_spec>& setting_specs()
         {"client_secret_ok", &settings::client_secret_ok},
         {"token_seconds", &settings::token_seconds, 1, 1'000'000},
         {"stepik_per_second", &settings::stepik_per_second, 0, 1'000'000},
-        {"submissions", &settings::submissions, 0, 0,
-            {"listed", "refused", "filtered", "delayed", "misordered"}},
+        {"submissions", &settings::submissions},
         {"quota_exceeded", &settings::quota_exceeded},
         {"false_success", &settings::false_success},
         {"empty_video_lists", &settings::empty_video_lists},
         {"api_key_ok", &settings::api_key_ok},
-        {"list_shape", &settings::list_shape, 0, 0, {"array", "item_list", "item_object", "rotating"}},
+        {"list_shape", &settings::list_shape},
         {"omit_empty_lists", &settings::omit_empty_lists},
         {"omit_status", &settings::omit_status},
-        {"numbers", &settings::numbers, 0, 0, {"recorded", "strings"}},
+        {"numbers", &settings::numbers},
         {"duplicate_buyers", &settings::duplicate_buyers},
-        {"same_email", &settings::same_email, 0, 0, {"second", "replaced", "kept"}},
+        {"same_email", &settings::same_email},
         {"refused_email_suffix", &settings::refused_email_suffix},
         {"info_needs_buyer", &settings::info_needs_buyer},
         {"buyers_begin_without_devices", &settings::buyers_begin_without_devices},
         {"repeat_listed_buyers", &settings::repeat_listed_buyers},
         {"config_spends_activation", &settings::config_spends_activation},
-        {"seek", &settings::seek, 0, 0, {"percent", "seconds"}},
+        {"seek", &settings::seek},
         {"player_is_silent", &settings::player_is_silent},
         {"allowed_domain", &settings::allowed_domain},
-        {"player_cookie", &settings::player_cookie, 0, 0, {"unused", "counts_devices", "required"}},
+        {"player_cookie", &settings::player_cookie},
         {"boomstream_per_second", &settings::boomstream_per_second, 0, 1'000'000},
         {"telegram_per_second", &settings::telegram_per_second, 0, 1'000'000},
         {"telegram_chat_per_second", &settings::telegram_chat_per_second, 0, 1'000'000},
@@ -77,19 +81,48 @@ const std::vector<setting_spec>& setting_specs()
         {"telegram_time_scale", &settings::telegram_time_scale, 1, 1000},
         {"telegram_callback_seconds", &settings::telegram_callback_seconds, 1, hour_ms / 1000},
         {"telegram_local", &settings::telegram_local},
-        {"yookassa_refunds", &settings::yookassa_refunds, 0, 0, {"succeeded", "pending", "canceled"}},
-        {"stripe_refunds", &settings::stripe_refunds, 0, 0, {"succeeded", "pending", "failed"}},
+        {"yookassa_refunds", &settings::yookassa_refunds},
+        {"stripe_refunds", &settings::stripe_refunds},
         {"webhook_retry_ms", &settings::webhook_retry_ms, 1, hour_ms},
         {"crypto_pay_webhook_attempts", &settings::crypto_pay_webhook_attempts, 1, 1000},
     };
     return all;
 }
 
+template <class T>
+json setting_json(const T& value)
+{
+    if constexpr (base::described_enum<T>)
+        return std::string(base::name_of(value));
+    else
+        return value;
+}
+
+// Leaves `value` as it is if the body does not name the setting.
+template <class T>
+void read_setting(fields& body, const setting_spec& setting, T& value)
+{
+    if constexpr (std::is_same_v<T, int>)
+        value = static_cast<int>(body.integer(setting.name, setting.min, setting.max).value_or(value));
+    else if constexpr (std::is_same_v<T, bool>)
+        value = body.flag(setting.name).value_or(value);
+    else if (const auto word = body.text(setting.name)) {
+        std::optional<T> accepted;
+        if constexpr (base::described_enum<T>)
+            accepted = base::find_enum<T>(*word);
+        else if (setting.choices.empty() || std::ranges::count(setting.choices, *word) > 0)
+            accepted = word;
+        if (!accepted)
+            throw bad_field(setting.name, "invalid value: " + *word);
+        value = *accepted;
+    }
+}
+
 http::response show_settings(world& state, const http::request&)
 {
     json out;
     for (const auto& k : setting_specs())
-        std::visit([&](auto field) { out[k.name] = state.settings.*field; }, k.field);
+        std::visit([&](auto field) { out[k.name] = setting_json(state.settings.*field); }, k.field);
     return control_response(out);
 }
 
@@ -97,22 +130,8 @@ http::response update_settings(world& state, const http::request& request)
 {
     fields body(request.body);
     auto changed = state.settings;
-    for (const auto& setting : setting_specs()) {
-        if (const auto* const number = std::get_if<int settings::*>(&setting.field)) {
-            if (const auto v = body.integer(setting.name, setting.min, setting.max))
-                changed.*(*number) = static_cast<int>(*v);
-        }
-        else if (const auto* const flag = std::get_if<bool settings::*>(&setting.field)) {
-            if (const auto v = body.flag(setting.name))
-                changed.*(*flag) = *v;
-        }
-        else if (const auto value = body.text(setting.name)) {
-            if (!setting.choices.empty() &&
-                std::ranges::find(setting.choices, *value) == setting.choices.end())
-                throw bad_field(setting.name, "invalid value: " + *value);
-            changed.*std::get<std::string settings::*>(setting.field) = *value;
-        }
-    }
+    for (const auto& setting : setting_specs())
+        std::visit([&](auto field) { read_setting(body, setting, changed.*field); }, setting.field);
     body.reject_unknown();
     state.settings = changed;
     return show_settings(state, request);

@@ -46,8 +46,7 @@ http::response add_subscription(world& state, const http::request& request)
     if (!is_valid_code)
         throw bad_field("code", "must be 8 characters [A-Za-z0-9]");
     subscription.name = body.text("name").value_or(subscription.code);
-    const auto kind = body.one_of("kind", {"group", "single"}).value_or("group");
-    subscription.kind = kind == "group" ? subscription_kind::group : subscription_kind::single;
+    subscription.kind = body.choice<subscription_kind>("kind").value_or(subscription_kind::group);
     subscription.media = body.texts("media");
     if (const auto activation = body.integer("activation", 0, 1'000'000))
         subscription.activation = static_cast<int>(*activation);
@@ -58,7 +57,8 @@ http::response add_subscription(world& state, const http::request& request)
         if (project.find_media(media) == nullptr)
             throw not_found_error("media", "no such video: " + media);
     subscription.created_at = state.now();
-    const json out{{"subscription", subscription.code}, {"kind", kind}, {"media", subscription.media}};
+    const json out{{"subscription", subscription.code}, {"kind", base::name_of(subscription.kind)},
+        {"media", subscription.media}};
     project.add_subscription(std::move(subscription));
     return control_response(out, 201);
 }

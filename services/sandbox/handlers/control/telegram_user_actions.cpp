@@ -55,7 +55,7 @@ http::response add_user(world& state, const http::request& request)
     account.language = body.text("language_code").value_or(account.language);
     account.phone = body.text("phone").value_or(account.phone.empty() ? "79990000000" : account.phone);
     account.is_deactivated = body.flag("deactivated").value_or(account.is_deactivated);
-    account.gifts = body.one_of("gifts", {"accepted", "declined", "unavailable"}).value_or(account.gifts);
+    account.gifts = body.choice<telegram::gift_acceptance>("gifts").value_or(account.gifts);
     body.reject_unknown();
     return control_response(account_json(state.messenger.add_account(std::move(account))), 201);
 }

@@ -35,12 +35,16 @@ http::response model_error(std::string_view path, int status, const std::string&
 
 http::response scripted_error(std::string_view path, const model::scripted_response& next)
 {
-    if (next.error == "rate_limit")
+    switch (next.error.value()) {
+    case model::api_error::rate_limit:
         return model_status_error(path, 429, next.retry_after);
-    if (next.error == "bad_request")
+    case model::api_error::bad_request:
         return model_error(path, 400, "invalid_request_error", "unknown_parameter", "Unknown parameter.");
-    if (next.error == "overloaded")
+    case model::api_error::overloaded:
         return model_status_error(path, is_anthropic(path) ? 529 : 503, 0);
+    case model::api_error::no_quota:
+        break;
+    }
     return is_anthropic(path) ? model_error(path, 402, "billing_error", "", "Your credit balance is too low.")
                               : model_error(path, 429, "insufficient_quota", "insufficient_quota",
                                     "You exceeded your quota.");
@@ -61,7 +65,7 @@ std::string find_invalid_field(const http::request& request, const nlohmann::jso
         return "messages";
     for (const auto& m : body["messages"])
         if (!m.contains("role") || !m.contains("content") ||
-            (is_anthropic(request.path) && m["role"] == "system"))
+            (is_anthropic(request.path) && m["role"] == "system")) // provider's word
             return "messages";
     if (!is_anthropic(request.path))
         return "";
@@ -95,8 +99,8 @@ nlohmann::ordered_json model_reply(const http::request& request, const std::stri
     const model::scripted_response& next, std::int64_t now)
 {
     using json = nlohmann::ordered_json;
-    const bool is_cut = next.ending == "cut";
-    const bool is_refusal = next.ending == "refusal";
+    const bool is_cut = next.ending == model::early_ending::cut;
+    const bool is_refusal = next.ending == model::early_ending::refusal;
     const auto text =
         next.text.value_or(is_refusal ? "I can't help with that." : default_post_text(request.body));
     const auto tokens_in = request.body.size() / 4;
@@ -155,13 +159,13 @@ http::response handle_model_request(world& state, const http::request& request)
         next = std::move(*found);
         state.model.responses.erase(found);
     }
-    if (!next.error.empty())
+    if (next.error)
         return scripted_error(request.path, next);
 
     const auto now = std::chrono::floor<std::chrono::seconds>(state.now()).time_since_epoch().count();
     if (!request.path.ends_with("/generations"))
         return model_json_response(model_reply(request, body["model"].get<std::string>(), next, now));
-    if (next.ending == "refusal")
+    if (next.ending == model::early_ending::refusal)
         return model_error(
             request.path, 400, "image_generation_user_error", "moderation_blocked", "Rejected.");
     const auto image =

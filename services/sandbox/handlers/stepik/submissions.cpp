@@ -27,10 +27,10 @@ const submission* find_visible(
     if (index >= entry.grades.submissions().size())
         return nullptr;
     const auto& found = entry.grades.submissions()[index];
-    if (state.settings.submissions == "delayed" && found.at + listing_delay > state.now())
+    if (state.settings.submissions == submission_listing::delayed && found.at + listing_delay > state.now())
         return nullptr;
-    const bool may_see_all =
-        objects.is_staff(requester, entry.course) && state.settings.submissions != "filtered";
+    const bool may_see_all = objects.is_staff(requester, entry.course) &&
+                             state.settings.submissions != submission_listing::filtered;
     return may_see_all || found.user == requester.account ? &found : nullptr;
 }
 
@@ -59,7 +59,7 @@ http::response get_submissions(
 {
     if (requester.account == 0)
         return not_authenticated();
-    if (state.settings.submissions == "refused")
+    if (state.settings.submissions == submission_listing::refused)
         return not_permitted();
     const auto step_id = query_integer(request, "step").value_or(0);
     const auto status = request.query.get("status");
@@ -82,7 +82,7 @@ http::response get_submissions(
     if (task->is_theory())
         return detail_response(400, "Bad step parameter.");
     std::ranges::stable_sort(ids, {}, [&](std::int64_t id) { return find(id)->at; });
-    if (request.query.get("order") == "desc" && state.settings.submissions != "misordered")
+    if (request.query.get("order") == "desc" && state.settings.submissions != submission_listing::misordered)
         std::ranges::reverse(ids);
     return paginated_response(request, state.settings, "submissions", ids,
         [&](std::int64_t id) { return std::optional<json>(submission_json(id, *find(id))); });

@@ -90,7 +90,7 @@ json create_checkout_session(
 {
     stripe::session session;
     session.account = account;
-    if (input.required("mode") != "payment")
+    if (input.required("mode") != "payment") // provider's word
         throw stripe::api_error(400, "", "The sandbox supports the mode `payment` only.", "mode");
     for (int i = 0; i == 0 || input.has("line_items[" + std::to_string(i) + "][quantity]"); ++i) {
         const auto item = "line_items[" + std::to_string(i) + "]";

@@ -57,7 +57,8 @@ json get_chat(world& state, bot& caller, const arguments& input)
 {
     const auto& chat = state.messenger.require_chat_access(caller, input.text("chat_id"), access::read);
     auto out = telegram_json(state.messenger).chat_json(chat.id);
-    const bool accepts = chat.id > 0 && state.messenger.find_account(chat.id)->gifts != "declined";
+    const bool accepts =
+        chat.id > 0 && state.messenger.find_account(chat.id)->gifts != telegram::gift_acceptance::declined;
     out["accepted_gift_types"] = {{"unlimited_gifts", accepts || chat.kind == telegram::chat_kind::channel},
         {"limited_gifts", accepts}, {"unique_gifts", accepts}, {"premium_subscription", accepts},
         {"gifts_from_channels", accepts}};

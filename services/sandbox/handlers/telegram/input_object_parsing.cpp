@@ -254,11 +254,11 @@ telegram::text read_formatted_text(const telegram_arguments& input, const std::s
     if (out.plain.size() > max_input_bytes)
         throw telegram::bad_request("text is too long");
     const auto mode = base::to_lower(input.text(mode_field));
-    if (!out.plain.empty() && mode == "html")
+    if (!out.plain.empty() && mode == "html") // provider's word
         return telegram::parse_html(out.plain);
     if (!out.plain.empty() && mode.starts_with("markdown"))
         throw unsupported_error("parse_mode " + input.text(mode_field));
-    if (!out.plain.empty() && !mode.empty() && mode != "none")
+    if (!out.plain.empty() && !mode.empty() && mode != "none") // provider's word
         throw telegram::bad_request("unsupported parse_mode");
 
     const auto list = input.object(entities);

@@ -17,8 +17,7 @@ constexpr int viewers_per_page = 100;
 viewer_search parse_viewer_search(site::query_reader& query)
 {
     viewer_search out;
-    out.only = site::validate_one_of(query.text("only").value_or(out.only), "only",
-        {"all", "watched", "absent", "offer", "bought", "rated"});
+    out.only = query.choice<viewer_group>("only").value_or(out.only);
     return out;
 }
 

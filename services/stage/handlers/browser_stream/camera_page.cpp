@@ -71,12 +71,13 @@ async::task<http::response> receive_video_chunk(
         const auto stream = stream_for_staff_action(tx, viewer, show_id);
         if (chunk.number == 0)
             ensure_stream_row(tx, show_id);
-        const auto outcome =
-            may_encoder_publish(stream, base::now()) ? accept_chunk(tx, show_id, chunk) : "ended";
-        if (outcome == "begun")
+        const auto outcome = may_encoder_publish(stream, base::now()) ? accept_chunk(tx, show_id, chunk)
+                                                                      : chunk_outcome::ended;
+        if (outcome == chunk_outcome::begun)
             audit_stream_action(tx, viewer.as_actor(request), stream, "stream.start_in_browser");
-        return http::response::json(200, {{"answer", outcome}, {"state", site::json_of(stream.state)},
-                                             {"is_late", stream.is_late(base::now())}});
+        return http::response::json(
+            200, {{"answer", site::json_of(outcome)}, {"state", site::json_of(stream.state)},
+                     {"is_late", stream.is_late(base::now())}});
     });
 }
 

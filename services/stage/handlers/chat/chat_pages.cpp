@@ -205,8 +205,7 @@ void add_chat_data(db::transaction& tx, const context& ctx, const stream& stream
         {"is_slow", slow > 0}, {"moderates", rights.can_edit(stream.course_id)},
         {"blank", {{"writer", ""}, {"text", ""}, {"sum", ""}, {"number", 0}, {"is_staff", false},
                       {"speaker", "#"}}},
-        {"error", ""},
-        {"links_senders", rights.can_view(stream.course_id) && viewer.auth.signed_in_by != "mini_app"},
+        {"error", ""}, {"links_senders", rights.can_view(stream.course_id) && !viewer.is_in_mini_app()},
         {"downloads", rights.can_view(stream.course_id) &&
                           site::rights_of(viewer, site::right::exports).can_view(stream.course_id)}});
     if (rights.can_edit(stream.course_id)) {

@@ -40,7 +40,8 @@ std::optional<edge_auth_request> parse_edge_auth_request(const http::headers& al
     // A viewer chooses these bytes, and PostgreSQL would refuse the whole batch for text that is not UTF-8.
     auto program = all.get("User-Agent").value_or("").substr(0, 300);
     std::erase_if(program, [](char c) { return c < ' ' || c > '~'; });
-    return edge_auth_request{all.get("X-Token").value_or(""), *show_id, all.get("X-Purpose").value_or(""),
+    return edge_auth_request{all.get("X-Token").value_or(""), *show_id,
+        *base::find_enum_or_fallback<media_purpose>(all.get("X-Purpose").value_or("")),
         http::networks_of(address).front().name, std::move(program)};
 }
 
@@ -56,7 +57,8 @@ http::response edge_auth_response(const pending_auth& pending)
     metrics::get_counter("coursegate_playback_authorizations_total",
         "Playback token authorization requests from edge servers.", {{"status", std::to_string(out.status)}})
         .increment();
-    const std::string cache_control = pending.query.purpose == "chat" ? "max-age=7" : "max-age=3";
+    const std::string cache_control =
+        pending.query.purpose == media_purpose::chat ? "max-age=7" : "max-age=3";
     if (pending.decision.status != edge_auth_status::unavailable)
         out.headers.set("Cache-Control",
             (pending.decision.status == edge_auth_status::allowed ? cache_control : "max-age=1") +

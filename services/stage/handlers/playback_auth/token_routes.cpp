@@ -26,16 +26,17 @@ using texts::msg;
 
 std::string token_denial_message(const site::page_translator& tr, const token_decision& decision)
 {
-    const auto device = decision.other_device.value_or("");
+    const auto device = decision.other_device;
     switch (decision.verdict) {
     case token_verdict::elsewhere:
-        return device == "phone"      ? tr.text(msg("You are watching on a phone. Continue here?"))
-               : device == "tablet"   ? tr.text(msg("You are watching on a tablet. Continue here?"))
-               : device == "computer" ? tr.text(msg("You are watching on a computer. Continue here?"))
-                                      : tr.text(msg("You are watching on another device. Continue here?"));
+        return device == device_type::phone    ? tr.text(msg("You are watching on a phone. Continue here?"))
+               : device == device_type::tablet ? tr.text(msg("You are watching on a tablet. Continue here?"))
+               : device == device_type::computer
+                   ? tr.text(msg("You are watching on a computer. Continue here?"))
+                   : tr.text(msg("You are watching on another device. Continue here?"));
     case token_verdict::moved:
-        return device == "phone" ? tr.text(msg("You continued watching on a phone."))
-               : device == "tablet"
+        return device == device_type::phone ? tr.text(msg("You continued watching on a phone."))
+               : device == device_type::tablet
                    ? tr.text(msg("You continued watching on a tablet."))
                    : tr.text(msg("You continued watching in another window or on another device."));
     case token_verdict::returned:

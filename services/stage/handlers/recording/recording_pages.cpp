@@ -66,12 +66,11 @@ void add_lesson_options(
     db::transaction& tx, const stream& stream, const recording& recording, nlohmann::json& data)
 {
     const auto lessons = list_lesson_options(tx, stream.course_id);
-    const auto step = recording.upload.value_or("none");
     data.update({{"chooses", true}, {"lessons", site::json_of(lessons)}, {"has_lessons", !lessons.empty()},
         {"course_path", "/admin/courses/" + std::to_string(stream.course_id)}, {"lesson", ""},
-        {"may_upload", step == "none" || step.starts_with("not_")},
+        {"may_upload", !recording.upload || has_failed(*recording.upload)},
         {"lesson_id", recording.lesson_id.value_or(0)}, {"boom_media", recording.boom_media.value_or("")}});
-    data["step"][step] = true;
+    data["step"][std::string(recording.upload ? base::name_of(*recording.upload) : "none")] = true;
     for (const auto& lesson : lessons)
         if (lesson.lesson_id == recording.lesson_id)
             data["lesson"] = lesson.title;
@@ -91,7 +90,7 @@ nlohmann::json recording_page_data(
         {"remarks", recording_warnings(tr, recording)}};
     data["header"] = event_header_data(ctx, viewer, stream, "recording");
     data["is"][std::string(base::name_of(recording.state))] = true;
-    data["why"][recording.problem.value_or("none")] = true;
+    data["why"][std::string(recording.problem ? base::name_of(*recording.problem) : "none")] = true;
     if (recording.watched_until && *recording.watched_until > tr.now())
         data["watched_until"] = tr.format_event_time(*recording.watched_until);
     if (recording.delete_at) {
@@ -217,8 +216,8 @@ recording_access load_recording_access(db::transaction& tx, const stream& stream
     const auto recording = load_recording(tx, stream.show_id, 0);
     if (recording.is_ready())
         return {ready, until};
-    return {
-        recording.is_processing() || recording.problem.value_or("nothing") != "nothing" ? processing : none};
+    const bool may_be_retried = recording.problem && recording.problem != recording_problem::nothing;
+    return {recording.is_processing() || may_be_retried ? processing : none};
 }
 
 async::task<http::response> viewer_recording_route(

@@ -191,23 +191,25 @@ async::task<void> recorder::assemble_recording()
             publish_recording(stem);
             return static_cast<std::int64_t>(std::filesystem::file_size(stem + ".mp4"));
         };
-        if (result.problem.empty())
+        if (!result.problem)
             bytes = co_await files_->run(flush);
     }
     catch (const std::system_error& e) {
-        result.problem = e.code() == std::errc::no_space_on_device ? "storage_full" : "broken";
+        result.problem = e.code() == std::errc::no_space_on_device ? recording_problem::storage_full
+                                                                   : recording_problem::broken;
         result.detail = e.what();
     }
     if (!result.detail.empty())
         log::warning("could not concatenate recording segments",
-            {{"show_id", base::to_string(claimed->show_id)}, {"problem", result.problem},
+            {{"show_id", base::to_string(claimed->show_id)},
+                {"problem", result.problem ? base::name_of(*result.problem) : ""},
                 {"message", result.detail}});
     co_await ctx_.db.transact([&](db::transaction& tx) {
-        if (result.problem.empty())
+        if (!result.problem)
             mark_recording_ready(tx, *claimed, result.seconds, bytes, result.skipped_segment_count,
                 result.reencoded_segment_count);
         else
-            mark_recording_failed(tx, *claimed, result.problem, result.skipped_segment_count);
+            mark_recording_failed(tx, *claimed, *result.problem, result.skipped_segment_count);
     });
     co_await delete_stale_files();
 }

@@ -23,7 +23,7 @@ namespace {
 
 bool pays_in_stars(const visitor& viewer)
 {
-    return viewer.auth.signed_in_by == "mini_app"; // Telegram allows no other currency there
+    return viewer.is_in_mini_app(); // Telegram allows no other currency there
 }
 
 // The likeliest first, as in billing's shop.

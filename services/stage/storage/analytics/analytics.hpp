@@ -109,9 +109,11 @@ struct listed_viewer
 BOOST_DESCRIBE_STRUCT(listed_viewer, (),
     (name, email, since, live_seconds, recording_seconds, has_seen_offer, has_bought, stars, comment))
 
+BOOST_DEFINE_ENUM_CLASS(viewer_group, all, watched, absent, offer, bought, rated)
+
 struct viewer_search
 {
-    std::string only = "all"; // or "watched", "absent", "offer", "bought", "rated"
+    viewer_group only = viewer_group::all;
     bool with_sales = false;
     int offset = 0;
     std::optional<int> limit{};

@@ -37,13 +37,13 @@ constexpr db::statement delete_old_ingest_sessions{"stage.delete_old_ingest_sess
 const db::due_condition ingest_session_is_waiting{std::chrono::seconds(2), R"(
     exists (select from stage.ingest_sessions where claimed_since is null and outcome is null and last_chunk_at > now() - interval '10 s'))"};
 
-std::string accept_chunk(db::transaction& tx, const base::uuid& show_id, const video_chunk& chunk)
+chunk_outcome accept_chunk(db::transaction& tx, const base::uuid& show_id, const video_chunk& chunk)
 {
     if (chunk.number == 0)
         tx.wake_after_commit(session_pending_topic);
     const auto rows = tx.exec(call_accept_chunk, show_id, chunk.browser_stream_id, chunk.take, chunk.number,
         chunk.container, chunk.is_h264, db::bytea_param(chunk.bytes));
-    return db::get<std::string>(rows[0], "answer");
+    return db::get<chunk_outcome>(rows[0], "answer");
 }
 
 std::optional<claimed_session> claim_ingest_session(

@@ -8,6 +8,7 @@
 // author's button.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -32,8 +33,10 @@ struct video_chunk
     std::string_view bytes; // empty: the session ends here
 };
 
-// Returns the result of the SQL function `accept_chunk`.
-std::string accept_chunk(db::transaction& tx, const base::uuid& show_id, const video_chunk& chunk);
+// The SQL function `accept_chunk` explains these, but for `ended`: the stream takes no more video.
+BOOST_DEFINE_ENUM_CLASS(chunk_outcome, begun, taken, aired, lost, busy, replaced, ended)
+
+chunk_outcome accept_chunk(db::transaction& tx, const base::uuid& show_id, const video_chunk& chunk);
 
 struct claimed_session
 {

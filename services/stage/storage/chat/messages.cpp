@@ -1,5 +1,6 @@
 #include "storage/chat/messages.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/rows.hpp"
 #include "coursegate/site/limit_reached.hpp"
 #include "coursegate/site/plain_text.hpp"
@@ -58,25 +59,31 @@ constexpr db::statement delete_old_chats{"stage.delete_old_chats", R"(
             and closed_at < now() - interval '1 day'
         limit 5))"};
 
-site::request_error chat_error(const std::string& refusal, int seconds)
+BOOST_DEFINE_ENUM_CLASS(chat_refusal, banned, closed, no_question, slow, fast, full)
+
+site::request_error chat_error(chat_refusal refusal, int seconds)
 {
     using texts::msg;
     const auto limit = [](std::string_view text, int left = 0) {
         return site::limit_reached("text", {std::string(text), {{"seconds", std::to_string(left)}}});
     };
-    if (refusal == "banned")
+    switch (refusal) {
+    case chat_refusal::banned:
         return site::validation_error(
             "text", msg("You have been banned from the chat. You can still watch the stream."));
-    if (refusal == "closed")
+    case chat_refusal::closed:
         return site::validation_error(
             "text", msg("The chat opens an hour before the stream starts and closes shortly after it ends."));
-    if (refusal == "no_question")
+    case chat_refusal::no_question:
         return site::validation_error(
             "text", msg("The chat is in questions-only mode. Include a question mark."));
-    if (refusal == "slow")
+    case chat_refusal::slow:
         return limit(msg("Slow mode: you can send another message in {seconds} s."), seconds);
-    if (refusal == "fast")
+    case chat_refusal::fast:
         return limit(msg("You are sending messages too fast. Wait a few seconds."));
+    case chat_refusal::full:
+        break;
+    }
     return limit(msg("You have reached the message limit for this chat."));
 }
 
@@ -93,7 +100,7 @@ nlohmann::json add_chat_message(db::transaction& tx, const chat_participant& by,
         html = boost::replace_all_copy(site::plain_text_to_html(message), "<a ", "<a target=\"_blank\" ");
     const auto rows =
         tx.exec(call_post_chat_message, by.show_id, by.user_id, by.is_staff, message, idempotency_key, html);
-    if (const auto refusal = db::get_optional<std::string>(rows[0], "refusal"))
+    if (const auto refusal = db::get_optional<chat_refusal>(rows[0], "refusal"))
         throw chat_error(*refusal, db::get_optional<int>(rows[0], "seconds").value_or(0));
     return nlohmann::json::parse(db::get<std::string>(rows[0], "message"));
 }
@@ -109,7 +116,7 @@ void add_reactions(db::transaction& tx, const chat_participant& by, const std::v
     const base::uuid& idempotency_key)
 {
     const auto rows = tx.exec(call_add_reactions, by.show_id, by.user_id, counts, idempotency_key);
-    if (const auto refusal = db::get_optional<std::string>(rows[0], "refusal"))
+    if (const auto refusal = db::get_optional<chat_refusal>(rows[0], "refusal"))
         throw chat_error(*refusal, 0);
 }
 

@@ -89,7 +89,7 @@ std::vector<edge_auth_decision> authorize_edge_requests(
     for (const auto& request : requests) {
         hashes.push_back(base::sha256(request.token));
         shows.push_back(request.show_id);
-        purposes.push_back(request.purpose);
+        purposes.emplace_back(base::name_of(request.purpose));
         networks.push_back(request.network);
         programs.push_back(request.user_agent);
     }

@@ -62,10 +62,13 @@ constexpr std::string_view api_name(token_verdict verdict)
     return base::name_of(verdict);
 }
 
+// Column: stage.viewing_sessions.device.
+BOOST_DEFINE_ENUM_CLASS(device_type, phone, tablet, computer)
+
 struct token_decision
 {
     token_verdict verdict = token_verdict::no_ticket;
-    std::optional<std::string> other_device{}; // "phone", "tablet" or "computer", where it is known
+    std::optional<device_type> other_device{}; // where it is known
 };
 
 struct token_request
@@ -87,11 +90,19 @@ std::optional<token_decision> find_other_device(
 // Ends the viewing sessions whose ticket or session is gone. One statement.
 void end_invalid_viewings(db::transaction& tx, const base::uuid& show_id, int devices_per_ticket);
 
+// What the viewer has asked the edge for: $purpose in media/edge.conf.
+BOOST_DEFINE_ENUM_CLASS(media_purpose, picture, chat, recording)
+
+constexpr media_purpose fallback_of(media_purpose)
+{
+    return media_purpose::picture;
+}
+
 struct edge_auth_request
 {
     std::string token;
     base::uuid show_id{};
-    std::string purpose;    // "picture", "chat" or "recording"
+    media_purpose purpose{};
     std::string network;    // an IPv4 address, or an IPv6 /64
     std::string user_agent; // User-Agent, in ASCII
 };

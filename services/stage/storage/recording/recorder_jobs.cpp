@@ -157,7 +157,7 @@ void mark_recording_ready(db::transaction& tx, const concat_job& job, int second
 }
 
 void mark_recording_failed(
-    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped_segment_count)
+    db::transaction& tx, const concat_job& job, recording_problem problem, int skipped_segment_count)
 {
     tx.exec(update_recording_failed, job.show_id, job.next_version, problem, skipped_segment_count);
 }

@@ -1,6 +1,7 @@
 // Storage for the recorder's jobs. Only the instance that holds the lock of MEDIA_DIR calls these functions.
 #pragma once
 
+#include "domain/recording/recording_problem.hpp"
 #include "domain/recording/segments.hpp"
 
 #include "coursegate/db/pool.hpp"
@@ -47,7 +48,7 @@ std::optional<concat_job> claim_concat_job(db::transaction& tx);
 void mark_recording_ready(db::transaction& tx, const concat_job& job, int seconds, std::int64_t bytes,
     int skipped_segment_count, int reencoded_segment_count);
 void mark_recording_failed(
-    db::transaction& tx, const concat_job& job, const std::string& problem, int skipped_segment_count);
+    db::transaction& tx, const concat_job& job, recording_problem problem, int skipped_segment_count);
 
 // Notifies the next few hundred people that a recording is ready. False: nobody is left to notify.
 bool notify_recording_ready(db::transaction& tx);

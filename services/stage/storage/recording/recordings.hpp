@@ -1,6 +1,7 @@
 // A recording's status, and the author's actions on it.
 #pragma once
 
+#include "domain/recording/recording_problem.hpp"
 #include "domain/streams/stream.hpp"
 
 #include "coursegate/db/pool.hpp"
@@ -33,11 +34,34 @@ constexpr std::string_view api_name(recording_state state)
     return base::name_of(state);
 }
 
+// How far "Add to a lesson" has come. The last four are states of web-gateway's catalog.v_uploads.
+BOOST_DEFINE_ENUM_CLASS(upload_step, sending, processing, done, not_arrived, not_processed, not_attached)
+
+constexpr upload_step fallback_of(upload_step)
+{
+    return upload_step::processing;
+}
+
+constexpr bool has_failed(upload_step step)
+{
+    switch (step) {
+    case upload_step::sending:
+    case upload_step::processing:
+    case upload_step::done:
+        return false;
+    case upload_step::not_arrived:
+    case upload_step::not_processed:
+    case upload_step::not_attached:
+        break;
+    }
+    return true;
+}
+
 struct recording
 {
     recording_state state = recording_state::none;
-    std::optional<std::string> problem{}; // of a failed recording: nothing, storage_full, broken
-    std::optional<base::uuid> version{};  // names the files
+    std::optional<recording_problem> problem{}; // of a failed recording
+    std::optional<base::uuid> version{};        // names the files
     int seconds = 0;
     std::int64_t bytes = 0;
     int skipped_segment_count = 0;
@@ -48,8 +72,7 @@ struct recording
     std::optional<int> hours_left{}; // on the disk; nullopt: no instance has MEDIA_DIR
     bool is_paused = false;          // the disk is too full to record
 
-    // "Add to a lesson": sending, processing, done, not_arrived, not_processed or not_attached.
-    std::optional<std::string> upload{};
+    std::optional<upload_step> upload{};
     std::optional<std::int64_t> lesson_id{};
     std::optional<std::string> boom_media{};
 

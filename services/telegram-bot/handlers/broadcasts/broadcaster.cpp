@@ -116,8 +116,9 @@ struct broadcaster::impl
         if (broadcast->state == broadcast_state::stopping)
             cancel_queued_messages(tx, *broadcast);
         const auto queue = collect_broadcast_outcomes(tx, *broadcast);
-        out.ready = queue.ready + enqueue_batch(tx, ctx, *broadcast,
-                                      assign_recipient_transports(tx, *broadcast, queue.blocked, by, "gone"));
+        out.ready = queue.ready +
+                    enqueue_batch(tx, ctx, *broadcast,
+                        assign_recipient_transports(tx, *broadcast, queue.blocked, by, settled_as::gone));
         out.settled = broadcast->sent_count + broadcast->bot_blocked_count +
                       broadcast->failed_count; // skipped recipients do not count toward the rate
         std::vector<std::int64_t> next;
@@ -126,7 +127,7 @@ struct broadcaster::impl
                 capacity > 0 && broadcast->queued_count < broadcast->recipient_count; --capacity)
                 next.push_back(++broadcast->queued_count);
         out.ready += enqueue_batch(
-            tx, ctx, *broadcast, assign_recipient_transports(tx, *broadcast, next, by, "declined"));
+            tx, ctx, *broadcast, assign_recipient_transports(tx, *broadcast, next, by, settled_as::declined));
         if (broadcast->state == broadcast_state::sending && queue.waiting > 0 && out.ready == 0)
             withdraw_unwanted_messages(tx, *broadcast, by);
         if (broadcast->state == broadcast_state::stopping && queue.waiting == 0)

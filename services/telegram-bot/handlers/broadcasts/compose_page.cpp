@@ -22,7 +22,10 @@ struct compose_form
 {
     std::string audience, course, student, subject, text, is_offer, send_at, time_zone, repeat;
 
-    site::time_input time() const { return {send_at, time_zone, repeat}; }
+    site::time_input time() const
+    {
+        return {send_at, time_zone, base::find_enum<site::time_occurrence>(repeat)};
+    }
 };
 BOOST_DESCRIBE_STRUCT(
     compose_form, (), (audience, course, student, subject, text, is_offer, send_at, time_zone, repeat))
@@ -99,7 +102,7 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
     if (broadcast.courses.empty())
         return {{"no_course", true}};
     const auto trigger =
-        profile ? validate_audience(profile->need, "student").segment : broadcast.target_audience.segment;
+        profile ? profile->need.value_or(audience::kind::everybody) : broadcast.target_audience.segment;
     if (state.is_new) {
         auto ready = default_message(ctx.bot_ctx.texts, trigger, tr.language());
         submitted.subject = std::move(ready.subject);

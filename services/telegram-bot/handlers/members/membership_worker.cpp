@@ -23,13 +23,15 @@ std::string step_parameters(const member_step& step)
     nlohmann::json out{{"chat_id", step.chat_id}};
     if (step.telegram_id != 0)
         out["user_id"] = step.telegram_id;
-    if (step.step == "banChatMember")
+    if (step.step == member_step_kind::banChatMember)
         out["until_date"] = step.ban_until;
-    if (step.step == "unbanChatMember") // without it, Telegram removes a member
+    if (step.step == member_step_kind::unbanChatMember) // without it, Telegram removes a member
         out["only_if_banned"] = true;
-    if (step.step.ends_with("InviteLink"))
+    if (step.step == member_step_kind::createChatInviteLink ||
+        step.step == member_step_kind::editChatInviteLink)
         out["creates_join_request"] = true;
-    if (step.step == "editChatInviteLink") // changes nothing: Telegram has no other way to ask about a link
+    // changes nothing: Telegram has no other way to ask about a link
+    if (step.step == member_step_kind::editChatInviteLink)
         out["invite_link"] = step.invite_link;
     return out.dump();
 }
@@ -83,12 +85,12 @@ async::task<std::chrono::microseconds> membership_worker::process_steps()
     const auto steps = co_await ctx_.db.transact([&](db::transaction& tx) {
         auto claimed_steps = claim_member_steps(tx, bots, capacity);
         for (const auto& s : claimed_steps)
-            if (s.step.starts_with("notify_"))
+            if (is_notification_step(s.step))
                 notify_member(tx, ctx_, s);
         return claimed_steps;
     });
     for (const auto& step : steps)
-        if (!step.step.starts_with("notify_")) {
+        if (!is_notification_step(step.step)) {
             ++running_;
             calls_.spawn("channel membership call", [this, step] { return execute_step(step); });
         }
@@ -111,17 +113,18 @@ async::task<void> membership_worker::execute_step(member_step step)
         }
     };
     const running_call guard{*this};
+    const std::string method(base::name_of(step.step));
     const auto api_result =
-        co_await telegram_.call(step.bot, step.step, step_parameters(step), member_call_deadline);
+        co_await telegram_.call(step.bot, method, step_parameters(step), member_call_deadline);
     const auto call_result = parse_member_response(api_result);
     const auto* const outcome = call_result.result ? "done" : call_result.refusal ? "refused" : "unknown";
     metrics::get_counter("coursegate_telegram_member_calls_total",
-        "Telegram API calls for channel membership", {{"method", step.step}, {"outcome", outcome}})
+        "Telegram API calls for channel membership", {{"method", method}, {"outcome", outcome}})
         .increment();
     if (!call_result.result) {
         busy_until_ = std::chrono::steady_clock::now() + call_result.retry_after + membership_poll_interval;
         log::info("channel membership call failed",
-            {{"channel_id", step.channel_id}, {"method", step.step},
+            {{"channel_id", step.channel_id}, {"method", method},
                 {"error", api_result ? api_result->description : api_result.error().detail}});
     }
     co_await ctx_.db.transact([&](db::transaction& tx) { record_member_step_result(tx, step, call_result); });

@@ -11,7 +11,6 @@
 #include "coursegate/slices/page_roles.hpp"
 
 #include <algorithm>
-#include <array>
 #include <string>
 #include <utility>
 #include <vector>
@@ -21,27 +20,33 @@ namespace {
 
 constexpr int max_join_buttons = 3;
 
-std::string_view removal_reason_text(std::string_view loss)
+std::string_view removal_reason_text(std::optional<access_loss> loss)
 {
     using texts::msg;
-    static constexpr std::array<std::pair<std::string_view, std::string_view>, 9> reason_texts{{
-        {"", msg("Your access has been restored. Please join again.")},
-        {"ended", msg("Your channel access has expired.")},
-        {"refunded", msg("Your purchase was refunded.")},
-        {"ticket_gone", msg("Access was included with your ticket, which was returned or transferred.")},
-        {"show_over", msg("Access was included with an event that has ended.")},
-        {"show_cancelled", msg("Access was included with an event that was cancelled.")},
-        {"course_closed",
-            msg("Access was included with a course that was refunded or is no longer available to you.")},
-        {"never_had",
-            msg("The author has limited the channel to people who purchased or were granted access.")},
-        {"unlinked",
-            msg("This Telegram account is no longer linked to your account on the site. Link it again, or "
-                "join with your currently linked account.")},
-    }};
-    for (const auto& [name, text] : reason_texts)
-        if (name == loss)
-            return text;
+    if (!loss)
+        return msg("Your access has been restored. Please join again.");
+    switch (*loss) {
+    case access_loss::ended:
+        return msg("Your channel access has expired.");
+    case access_loss::refunded:
+        return msg("Your purchase was refunded.");
+    case access_loss::ticket_gone:
+        return msg("Access was included with your ticket, which was returned or transferred.");
+    case access_loss::show_over:
+        return msg("Access was included with an event that has ended.");
+    case access_loss::show_cancelled:
+        return msg("Access was included with an event that was cancelled.");
+    case access_loss::course_closed:
+        return msg("Access was included with a course that was refunded or is no longer available to you.");
+    case access_loss::never_had:
+        return msg("The author has limited the channel to people who purchased or were granted access.");
+    case access_loss::unlinked:
+        return msg("This Telegram account is no longer linked to your account on the site. Link it again, or "
+                   "join with your currently linked account.");
+    case access_loss::revoked:
+    case access_loss::erased:
+        break;
+    }
     return msg("The author has revoked your access.");
 }
 
@@ -52,7 +57,7 @@ events::notification_requested member_notification(
     events::notification_requested notification;
     notification.deduplication_key = std::string(removal_key_prefix) + base::to_string(base::new_uuid());
     notification.values = {{"channel", details.title}};
-    if (step.step == "notify_removed") {
+    if (step.step == member_step_kind::notify_removed) {
         notification.heading = msg("You were removed from “{channel}”");
         notification.text = removal_reason_text(details.access_loss_cause);
     }
@@ -66,8 +71,8 @@ events::notification_requested member_notification(
                       "and I will approve your request right away.");
     }
     const auto shop = slices::find_page_by_role(slices::page_role::shop).path;
-    if (step.step == "notify_removed" &&
-        (details.access_loss_cause.empty() || details.access_loss_cause == "unlinked"))
+    if (step.step == member_step_kind::notify_removed &&
+        (!details.access_loss_cause || details.access_loss_cause == access_loss::unlinked))
         notification.set_link("/channels", msg("My channels"));
     else if (details.show_path)
         notification.set_link(*details.show_path, msg("View event"));
@@ -85,12 +90,12 @@ events::notification_requested member_notification(
 void notify_member(db::transaction& tx, const bot_context& ctx, const member_step& step)
 {
     const auto details = load_member_details(tx, step);
-    if (step.step == "notify_removed" &&
-        details.access_loss_cause == "erased") // the user has requested erasure
+    if (step.step == member_step_kind::notify_removed &&
+        details.access_loss_cause == access_loss::erased) // the user has requested erasure
         return;
     const auto account = find_student_by_telegram(tx, step.telegram_id);
     auto notification = member_notification(step, details, account);
-    if (account && step.step == "notify_removed")
+    if (account && step.step == member_step_kind::notify_removed)
     { // as a notification it goes by email where the bot can't write
         // Members have asked to join, so no limit applies. But an owner can also add people, so a block does.
         if (has_blocked_course(tx, account->user_id, details.course_id))

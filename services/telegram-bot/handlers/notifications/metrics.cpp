@@ -11,7 +11,7 @@ void record_metrics(const std::vector<notification_delays>& delivered)
     for (const auto& delivery : delivered) {
         auto& seconds = metrics::get_histogram("coursegate_notification_seconds",
             "Time from Boomstream confirmation to student notification, excluding backfill",
-            {{"channel", delivery.channel}}, buckets);
+            {{"channel", std::string(base::name_of(delivery.channel))}}, buckets);
         for (const auto& d : delivery.delays)
             seconds.observe(d);
     }

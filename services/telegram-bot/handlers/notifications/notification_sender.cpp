@@ -37,9 +37,9 @@ struct on_grant_issued
         unlock.user_id = event.user_id;
         unlock.course_id = event.course_id;
         unlock.lesson_id = event.lesson_id;
-        unlock.is_backfill = event.priority == "backfill";
+        unlock.is_backfill = event.priority == events::call_priority::backfill;
         unlock.confirmed_at = event.confirmed_at;
-        unlock.is_bulk = !event.seen_at && event.cause != "manual";
+        unlock.is_bulk = !event.seen_at && event.cause != events::grant_cause::manual;
         co_await ctx.db.transact([&](db::transaction& tx) {
             if (!is_unlocked_by_purchase(tx, event))
                 record_unlock(tx, unlock);

@@ -26,6 +26,11 @@ std::string to_single_line(std::string_view text)
     return std::string(base::trimmed(out));
 }
 
+staff_action pending_action(const nlohmann::json& prompt_data)
+{
+    return base::find_enum<staff_action>(prompt_data.at("do").get<std::string>()).value();
+}
+
 async::task<response> prompt_access_reason(
     bot_context& ctx, const update_context& update, const callback_args& args, bool is_unlock)
 {
@@ -40,7 +45,7 @@ async::task<response> prompt_access_reason(
     if (!trail)
         co_return response::edit_or_send(update, gateway_error_message(update.tr, trail.error_code));
     nlohmann::json prompt_data;
-    prompt_data["do"] = is_unlock ? "open" : "close";
+    prompt_data["do"] = base::name_of(is_unlock ? staff_action::open : staff_action::close);
     prompt_data["user"] = base::to_string(*id);
     prompt_data["course"] = course_id;
     prompt_data["lesson"] = lesson_id;
@@ -99,7 +104,7 @@ async::task<message> request_access_change(staff_api& gateway, const update_cont
     const nlohmann::json& prompt_data, std::string message_to_student)
 {
     const auto user = base::parse_uuid(prompt_data.at("user").get<std::string>());
-    const auto is_unlock = prompt_data.at("do") == "open";
+    const auto is_unlock = pending_action(prompt_data) == staff_action::open;
     const auto course_id = prompt_data.at("course").get<std::int64_t>();
     const auto lesson_id = prompt_data.at("lesson").get<std::int64_t>();
     auto reason = prompt_data.at("reason").get<std::string>();
@@ -184,17 +189,22 @@ async::task<response> submit_staff_request(bot_context& ctx, const update_contex
         co_return response(std::move(reply));
     }
     const auto prompt_data = nlohmann::json::parse(update.prompt->data);
-    const auto action = prompt_data.at("do").get<std::string>();
-    if ((action == "open" || action == "close") && !prompt_data.contains("reason"))
-        co_return prompt_student_message(update, prompt_data, std::move(reason));
     staff_api gateway(ctx.gateway, update.account->user_id);
     message reply;
-    if (action == "again")
-        reply = co_await retry_failed_grants(gateway, update, prompt_data, std::move(reason));
-    else if (action == "back")
-        reply = co_await redrive_queue(gateway, update, prompt_data, std::move(reason));
-    else
+    switch (pending_action(prompt_data)) {
+    case staff_action::open:
+    case staff_action::close:
+        if (!prompt_data.contains("reason"))
+            co_return prompt_student_message(update, prompt_data, std::move(reason));
         reply = co_await request_access_change(gateway, update, prompt_data, std::move(reason));
+        break;
+    case staff_action::again:
+        reply = co_await retry_failed_grants(gateway, update, prompt_data, std::move(reason));
+        break;
+    case staff_action::back:
+        reply = co_await redrive_queue(gateway, update, prompt_data, std::move(reason));
+        break;
+    }
     response out(std::move(reply));
     clear_prompt(out, update);
     co_return out;
@@ -230,7 +240,7 @@ async::task<response> show_request_status(
         co_return response::edit_or_send(update, gateway_error_message(tr, request.error_code));
     const bool is_in_progress = !courses::is_finished(request->state);
     std::string unlock_condition;
-    if (is_in_progress && request->kind == "grant" && request->user_id)
+    if (is_in_progress && request->kind == events::manual_request_kind::grant && request->user_id)
         unlock_condition = co_await describe_unlock_condition(
             gateway, tr, *request->user_id, request->course_id, request->lesson_id);
     message reply;
@@ -241,8 +251,9 @@ async::task<response> show_request_status(
             "⏳ " + (unlock_condition.empty() ? tr.text(msg("Still in progress.")) : unlock_condition);
         break;
     case courses::request_state::done:
-        reply.html = request->kind == "revoke" ? "🔒 " + tr.text(msg("Done: the lesson is locked."))
-                                               : "✅ " + tr.text(msg("Done: the lesson is unlocked."));
+        reply.html = request->kind == events::manual_request_kind::revoke
+                         ? "🔒 " + tr.text(msg("Done: the lesson is locked."))
+                         : "✅ " + tr.text(msg("Done: the lesson is unlocked."));
         break;
     case courses::request_state::refused:
         reply.html =

@@ -147,7 +147,7 @@ async::task<response> prompt_retry_reason(
     if (!found)
         co_return already_resolved_reply(update);
     nlohmann::json prompt_data;
-    prompt_data["do"] = "again";
+    prompt_data["do"] = base::name_of(staff_action::again);
     prompt_data["course"] = found->course_id;
     prompt_data["provider_reason"] = found->reason;
     prompt_data["needs_manual_action"] = found->needs_manual_action;
@@ -167,7 +167,7 @@ async::task<response> prompt_redrive_reason(
     if (!found)
         co_return already_resolved_reply(update);
     nlohmann::json prompt_data;
-    prompt_data["do"] = "back";
+    prompt_data["do"] = base::name_of(staff_action::back);
     prompt_data["queue"] = found->queue;
     co_return prompt_for_reason(update,
         update.tr.plural(msg("{n} message will be requeued to {queue}."),

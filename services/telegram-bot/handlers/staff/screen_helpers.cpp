@@ -56,14 +56,14 @@ response prompt_for_reason(
     return out;
 }
 
-message gateway_error_message(const texts::localizer& tr, std::string_view refusal)
+message gateway_error_message(const texts::localizer& tr, std::string_view error_code)
 {
     message out;
-    if (refusal == "forbidden")
+    if (error_code == "forbidden")
         out.html = tr.text(msg("You have view-only access to this."));
-    else if (refusal.ends_with("not_found"))
+    else if (error_code.ends_with("not_found"))
         out.html = tr.text(msg("This item no longer exists."));
-    else if (refusal == "structure_unknown")
+    else if (error_code == "structure_unknown")
         out.html = tr.text(msg("The lessons have not been synced from Stepik yet. Try again in a minute."));
     else
         out.html =

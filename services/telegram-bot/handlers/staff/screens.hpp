@@ -7,6 +7,7 @@
 #include "handlers/conversation/input_prompts.hpp"
 #include "handlers/conversation/update_context.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/site/staff_rights.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -72,12 +73,22 @@ std::optional<message> check_staff_access(
 site::staff_rights staff_permissions(
     const update_context& update, site::right required_right = site::right::students);
 
+// What waits for a reason: "do" in the prompt's data. Each has the name of the screen that asks.
+enum class staff_action
+{
+    open,  // unlock a lesson
+    close, // lock it
+    again, // retry failed grants
+    back,  // redrive dead letters
+};
+BOOST_DESCRIBE_ENUM(staff_action, open, close, again, back)
+
 // Prompts for a reason for the audit log; `prompt_data` describes the pending action.
 response prompt_for_reason(
     const update_context& update, const std::string& question, const nlohmann::json& prompt_data);
 
 // The gateway's rejection in the reader's language, with a "Back" button.
-message gateway_error_message(const texts::localizer& tr, std::string_view refusal);
+message gateway_error_message(const texts::localizer& tr, std::string_view error_code);
 // "12 s", "3 min", "2 h"
 std::string format_short_duration(const texts::localizer& tr, double seconds);
 // "◀️ Back ▶️" below a list; the page's number, from 0, is appended to `data`.

@@ -20,6 +20,7 @@
 namespace coursegate::telegram_bot {
 namespace {
 
+using events::sync_outcome;
 using texts::msg;
 
 // How many lessons are named before the rest is only counted.
@@ -51,7 +52,7 @@ public:
             if (std::ranges::any_of(view_.courses,
                     [&](const auto& candidate) { return candidate.course.id == check.course_id; }))
                 own_checks_.push_back(check);
-            else if (check.outcome != "not_enrolled")
+            else if (check.outcome != sync_outcome::not_enrolled)
                 unanswered = &check;
         }
         for (const auto& c : own_checks_)
@@ -80,7 +81,7 @@ private:
             add_remaining_tasks(*course);
             return;
         }
-        if (request.outcome != "checked" || course == view_.courses.end()) {
+        if (request.outcome != sync_outcome::checked || course == view_.courses.end()) {
             out_.html += translate_html(tr_, failure_text(request));
             return;
         }
@@ -101,11 +102,11 @@ private:
 
     static std::string_view failure_text(const sync_request& request)
     {
-        if (request.outcome.empty())
+        if (!request.outcome)
             return msg("Your progress is still syncing.");
-        if (request.outcome == "cooldown")
+        if (request.outcome == sync_outcome::cooldown)
             return msg("Your progress was just refreshed. Try again in a moment.");
-        if (request.outcome == "not_enrolled")
+        if (request.outcome == sync_outcome::not_enrolled)
             return msg("You are not enrolled in this course on Stepik.");
         return msg("Stepik did not respond. Try again in a minute.");
     }
@@ -199,7 +200,7 @@ void report_sync_result(
     }
     // One key per response that arrives; the last message reports all responses.
     const auto completed_count = std::count_if(status_message.checks.begin(), status_message.checks.end(),
-        [](const sync_request& request) { return !request.outcome.empty(); });
+        [](const sync_request& request) { return request.outcome.has_value(); });
     out.key = status_message.key + "/answered/" + std::to_string(completed_count);
     telegram_bot::enqueue_messages(tx, {out});
 }
@@ -207,7 +208,7 @@ void report_sync_result(
 bool has_sync_result(const sync_status_message& status_message)
 {
     return std::any_of(status_message.checks.begin(), status_message.checks.end(),
-        [](const sync_request& request) { return !request.outcome.empty(); });
+        [](const sync_request& request) { return request.outcome.has_value(); });
 }
 
 struct on_sync_completed

@@ -37,7 +37,7 @@ void add_item_button(message& out, const bot_context& ctx, const std::string& pa
 
 void add_library_section(message& out, const bot_context& ctx, const courses::library_section& section)
 {
-    if (section.id == "more") { // links to whole pages
+    if (section.id == courses::section_kind::more) { // links to whole pages
         for (std::size_t i = 0; i < section.items.size() && !ctx.site.empty(); ++i) {
             auto& row = i % 2 == 0 ? out.rows.emplace_back() : out.rows.back();
             row.push_back(site_page_button(ctx, section.items[i].path, section.items[i].title));
@@ -49,13 +49,13 @@ void add_library_section(message& out, const bot_context& ctx, const courses::li
         out.html += "\n" + library_item_html(item);
     if (first_items(section.items).size() < section.items.size())
         out.html += "\n…";
-    if (section.id == "deadlines") { // their buttons come before those of the courses
+    if (section.id == courses::section_kind::deadlines) { // their buttons come before the courses'
         message buttons;
         for (const auto& item : first_items(section.items))
             add_item_button(buttons, ctx, item.path, item.action + " · " + item.title);
         out.rows.insert(out.rows.begin(), buttons.rows.begin(), buttons.rows.end());
     }
-    if (section.id == "channels") // the others have their pages under "more"
+    if (section.id == courses::section_kind::channels) // the others have their pages under "more"
         add_item_button(out, ctx, section.items.front().path, section.title);
 }
 

@@ -12,24 +12,26 @@ namespace {
 // The modules or lessons that the change dates, in the order of the course.
 std::vector<std::int64_t> ids_to_date(const std::vector<lesson>& structure, const calendar_change& change)
 {
-    const bool is_lesson = change.scope == "lesson";
+    const bool is_lesson = change.scope == rule_scope::lesson;
     std::vector<std::int64_t> out;
     for (const auto& l : structure)
         if (const auto id = is_lesson ? l.id : l.module_id; !l.is_removed && std::ranges::count(out, id) == 0)
             out.push_back(id);
-    if (change.scope == "course")
+    if (change.scope == rule_scope::course)
         return out;
     out.erase(out.begin(), std::ranges::find(out, change.scope_id));
     if (out.empty())
         throw request_error(error_kind::not_found,
             is_lesson ? slug::lesson_not_found : slug::module_not_found,
-            "The course has no " + change.scope + " " + std::to_string(change.scope_id) + ".", "scope_id");
+            "The course has no " + std::string(base::name_of(change.scope)) + " " +
+                std::to_string(change.scope_id) + ".",
+            "scope_id");
     if (!change.every_days)
         out.resize(1);
     return out;
 }
 
-void erase_date(course_calendar& dates, const std::string& scope, std::int64_t scope_id)
+void erase_date(course_calendar& dates, rule_scope scope, std::int64_t scope_id)
 {
     std::erase_if(
         dates, [&](const unlock_date_entry& d) { return d.scope == scope && d.scope_id == scope_id; });
@@ -50,7 +52,7 @@ course_calendar shift_dates(course_calendar dates, const unlock_date_entry& firs
 } // namespace
 
 const unlock_date_entry* find_unlock_date(
-    const course_calendar& dates, std::string_view scope, std::int64_t scope_id)
+    const course_calendar& dates, rule_scope scope, std::int64_t scope_id)
 {
     const auto found = std::ranges::find_if(
         dates, [&](const unlock_date_entry& d) { return d.scope == scope && d.scope_id == scope_id; });
@@ -61,7 +63,7 @@ std::optional<unlock_date_entry> first_module_date(
     const course_calendar& dates, const std::vector<lesson>& structure)
 {
     for (const auto& date : dates_in_course(dates, structure))
-        if (date.scope == "module")
+        if (date.scope == rule_scope::module)
             return date;
     return std::nullopt;
 }
@@ -69,14 +71,14 @@ std::optional<unlock_date_entry> first_module_date(
 course_calendar change_calendar(
     course_calendar dates, const std::vector<lesson>& structure, const calendar_change& change)
 {
-    if (change.every_days && (change.scope == "lesson" || !change.not_before))
+    if (change.every_days && (change.scope == rule_scope::lesson || !change.not_before))
         throw invalid("every_days", "Only the date of a module or of the course can be repeated.");
-    if (!change.not_before && change.scope == "course")
+    if (!change.not_before && change.scope == rule_scope::course)
         return {};
-    if (change.scope == "course" && !change.every_days)
+    if (change.scope == rule_scope::course && !change.every_days)
         if (const auto first = first_module_date(dates, structure))
             return shift_dates(std::move(dates), *first, *change.not_before);
-    const std::string scope = change.scope == "lesson" ? "lesson" : "module";
+    const auto scope = change.scope == rule_scope::lesson ? rule_scope::lesson : rule_scope::module;
     int days = 0;
     for (const auto id : ids_to_date(structure, change)) {
         erase_date(dates, scope, id);
@@ -90,13 +92,13 @@ course_calendar change_calendar(
 
 std::vector<lesson> with_unlock_dates(std::vector<lesson> structure, const course_calendar& dates)
 {
-    const auto date_of = [&](std::string_view scope, std::int64_t id) {
+    const auto date_of = [&](rule_scope scope, std::int64_t id) {
         const auto* found = find_unlock_date(dates, scope, id);
         return found == nullptr ? std::nullopt : std::optional(found->not_before);
     };
     for (auto& l : structure) {
-        l.own_date = date_of("lesson", l.id);
-        l.module_date = date_of("module", l.module_id);
+        l.own_date = date_of(rule_scope::lesson, l.id);
+        l.module_date = date_of(rule_scope::module, l.module_id);
     }
     return structure;
 }
@@ -104,15 +106,15 @@ std::vector<lesson> with_unlock_dates(std::vector<lesson> structure, const cours
 course_calendar dates_in_course(const course_calendar& dates, const std::vector<lesson>& structure)
 {
     course_calendar out;
-    const auto add = [&](std::string_view scope, std::int64_t id) {
+    const auto add = [&](rule_scope scope, std::int64_t id) {
         const auto* found = find_unlock_date(dates, scope, id);
         if (found != nullptr && find_unlock_date(out, scope, id) == nullptr)
             out.push_back(*found);
     };
     for (const auto& lesson : structure)
         if (!lesson.is_removed) {
-            add("module", lesson.module_id);
-            add("lesson", lesson.id);
+            add(rule_scope::module, lesson.module_id);
+            add(rule_scope::lesson, lesson.id);
         }
     return out;
 }

@@ -13,7 +13,7 @@ inline constexpr int max_days_between_modules = 365;
 
 struct unlock_date_entry
 {
-    std::string scope; // module, lesson
+    rule_scope scope = rule_scope::module; // never the course
     std::int64_t scope_id = 0;
     base::time_point not_before{};
     std::string time_zone; // in which the author entered it
@@ -25,7 +25,7 @@ using course_calendar = std::vector<unlock_date_entry>;
 
 struct calendar_change
 {
-    std::string scope; // course, module, lesson
+    rule_scope scope{};
     std::int64_t scope_id = 0;
     std::optional<base::time_point>
         not_before{};                // empty: removes the scope's date, or all dates of the course
@@ -34,7 +34,7 @@ struct calendar_change
 };
 
 const unlock_date_entry* find_unlock_date(
-    const course_calendar& dates, std::string_view scope, std::int64_t scope_id);
+    const course_calendar& dates, rule_scope scope, std::int64_t scope_id);
 
 // The date of the first module that has one.
 std::optional<unlock_date_entry> first_module_date(

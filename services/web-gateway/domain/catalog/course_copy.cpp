@@ -93,12 +93,12 @@ std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
     };
     const auto origins = match_copied_modules(original, copy, matches);
     for (const auto& rule : rules) {
-        if (rule.scope == "course")
+        if (rule.scope == rule_scope::course)
             add(rule, copy_id);
-        if (rule.scope == "lesson" && matches.contains(rule.scope_id))
+        if (rule.scope == rule_scope::lesson && matches.contains(rule.scope_id))
             add(rule, matches.at(rule.scope_id).id);
         for (const auto& [module_id, origin_id] : origins)
-            if (rule.scope == "module" && rule.scope_id == origin_id)
+            if (rule.scope == rule_scope::module && rule.scope_id == origin_id)
                 add(rule, module_id);
     }
     // A lesson whose module differs in the copy gets a rule of its own.
@@ -110,7 +110,7 @@ std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
             const auto wanted = rule_for(in_original, rules);
             const auto inherited = rule_for(match->second, out);
             if (wanted.rule != inherited.rule || wanted.days != inherited.days)
-                add({"lesson", 0, wanted.rule, wanted.days}, match->second.id);
+                add({rule_scope::lesson, 0, wanted.rule, wanted.days}, match->second.id);
         }
     return out;
 }
@@ -120,26 +120,26 @@ course_calendar copied_dates(const course_calendar& dates, const std::vector<les
 {
     const auto origins = match_copied_modules(original, copy, matches);
     course_calendar out;
-    const auto add = [&](const unlock_date_entry* date, const char* scope, std::int64_t scope_id) {
+    const auto add = [&](const unlock_date_entry* date, rule_scope scope, std::int64_t scope_id) {
         if (date != nullptr)
             out.push_back({scope, scope_id,
                 site::add_calendar_days(date->not_before, shift_days, date->time_zone), date->time_zone});
     };
     const unlock_date_entry* module_date = nullptr; // a new module keeps that of the module before it
     for (const auto& copied : copy) {
-        if (copied.is_removed || find_unlock_date(out, "module", copied.module_id) != nullptr)
+        if (copied.is_removed || find_unlock_date(out, rule_scope::module, copied.module_id) != nullptr)
             continue;
         if (origins.contains(copied.module_id))
-            module_date = find_unlock_date(dates, "module", origins.at(copied.module_id));
-        add(module_date, "module", copied.module_id);
+            module_date = find_unlock_date(dates, rule_scope::module, origins.at(copied.module_id));
+        add(module_date, rule_scope::module, copied.module_id);
     }
     const auto counterparts = with_renamed_lessons(matches, original, copy, origins);
     for (const auto& old : original)
         if (const auto match = counterparts.find(old.id); match != counterparts.end()) {
-            const auto* date = find_unlock_date(dates, "lesson", old.id);
+            const auto* date = find_unlock_date(dates, rule_scope::lesson, old.id);
             if (date == nullptr && origins.at(match->second.module_id) != old.module_id)
-                date = find_unlock_date(dates, "module", old.module_id);
-            add(date, "lesson", match->second.id);
+                date = find_unlock_date(dates, rule_scope::module, old.module_id);
+            add(date, rule_scope::lesson, match->second.id);
         }
     return out;
 }

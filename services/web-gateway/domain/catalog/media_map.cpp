@@ -17,9 +17,9 @@ std::string describe_subscription(const subscription_use& use)
 {
     if (use.lessons.empty())
         return "No video of this course is assigned to it. Free lessons, students' earlier codes or other courses may still need it.";
-    if (use.kind.empty())
+    if (!use.kind)
         return "The subscription type is unknown, so its videos cannot be unlocked.";
-    if (use.kind == "single")
+    if (use.kind == subscription_type::single)
         return "Each student has a separate code for each video.";
     if (use.exposed_lesson_count == 0)
         return "Used by one lesson, so its code unlocks nothing else.";
@@ -80,10 +80,10 @@ const std::optional<std::string>& subscription_of(const media_catalog& media, co
     return video.subscription_code ? video.subscription_code : media.default_subscription;
 }
 
-std::string type_of_subscription(const media_catalog& media, const std::string& code)
+std::optional<subscription_type> type_of_subscription(const media_catalog& media, const std::string& code)
 {
     const auto found = media.kinds.find(code);
-    return found == media.kinds.end() ? std::string() : found->second;
+    return found == media.kinds.end() ? std::nullopt : found->second;
 }
 
 media_plan plan_media_changes(const media_catalog& media, const std::vector<media_part>& rows,
@@ -186,7 +186,7 @@ std::vector<subscription_use> subscription_uses(const media_catalog& media)
     for (auto& [code, use] : uses) {
         use.code = code;
         use.lessons.assign(lessons[code].begin(), lessons[code].end());
-        if (use.kind != "single" && use.lessons.size() > 1)
+        if (use.kind != subscription_type::single && use.lessons.size() > 1)
             use.exposed_lesson_count = static_cast<int>(use.lessons.size());
         use.sentence = describe_subscription(use);
         out.push_back(std::move(use));

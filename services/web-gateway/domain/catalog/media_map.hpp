@@ -2,6 +2,7 @@
 // current map, row by row, with a reason for each error. Only a plan without errors is carried out.
 #pragma once
 
+#include "domain/catalog/subscription_type.hpp"
 #include "domain/course.hpp"
 #include "domain/errors.hpp"
 
@@ -47,9 +48,9 @@ struct media_plan
 // What a plan is made against.
 struct media_catalog
 {
-    std::vector<media_part> existing;         // of the whole course
-    std::vector<lesson> structure;            // of the whole course
-    std::map<std::string, std::string> kinds; // by subscription: "group", "single", or empty
+    std::vector<media_part> existing;                              // of the whole course
+    std::vector<lesson> structure;                                 // of the whole course
+    std::map<std::string, std::optional<subscription_type>> kinds; // by subscription
     std::optional<std::string> default_subscription{};
     std::set<std::string> missing_videos{};        // codes that Boomstream does not know
     std::set<std::string> created_subscriptions{}; // those that Coursegate has created
@@ -58,8 +59,7 @@ struct media_catalog
 // The subscription that opens a video: its own, else the course's default; nothing if neither is set.
 const std::optional<std::string>& subscription_of(const media_catalog& media, const media_part& video);
 
-// "group" or "single"; empty if it is unknown.
-std::string type_of_subscription(const media_catalog& media, const std::string& code);
+std::optional<subscription_type> type_of_subscription(const media_catalog& media, const std::string& code);
 
 // Plans to set `rows`; parts that they do not name stay. With `whole_lesson` the rows replace all parts of that
 // lesson, with `whole_course` all parts of the course. It rejects a lesson that is not (or no longer) in the
@@ -71,7 +71,7 @@ media_plan plan_media_changes(const media_catalog& media, const std::vector<medi
 struct subscription_use
 {
     std::string code;
-    std::string kind; // group, single; empty: unknown
+    std::optional<subscription_type> kind{};
     bool is_default = false;
     std::vector<std::int64_t> lessons; // ascending
     int videos = 0;

@@ -323,7 +323,7 @@ std::string media_fingerprint(const media_catalog& media)
 {
     auto all = write_media_table(media.existing) + "\n" + media.default_subscription.value_or("") + "\n";
     for (const auto& [code, kind] : media.kinds)
-        all += code + "\t" + kind + "\n";
+        all += code + "\t" + std::string(kind ? base::name_of(*kind) : "") + "\n";
     return base::to_hex(base::sha256(all));
 }
 

@@ -24,8 +24,8 @@ bool is_outside_course(const student_status& student)
                [](const lesson_status& l) { return l.is_held_permanently(); });
 }
 
-std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std::string& scope,
-    std::int64_t scope_id, const std::optional<access_rule>& rule)
+std::vector<access_rule> replace_rule(std::vector<access_rule> rules, rule_scope scope, std::int64_t scope_id,
+    const std::optional<access_rule>& rule)
 {
     std::erase_if(rules, [&](const access_rule& r) { return r.scope == scope && r.scope_id == scope_id; });
     if (rule)
@@ -45,7 +45,8 @@ std::vector<std::optional<base::time_point>> former_rule_times(const std::vector
         const auto is = rule_for(lesson, before);
         const auto would_be = rule_for(lesson, after);
         const bool changes = is.rule != would_be.rule || is.days != would_be.days;
-        if (const auto time = saved.find({is.scope, is.scope_id}); changes && time != saved.end())
+        const auto time = is.scope ? saved.find({*is.scope, is.scope_id}) : saved.end();
+        if (changes && time != saved.end())
             former = time->second;
         else if (changes || is.rule != rule_kind::with_previous)
             former.reset();

@@ -23,11 +23,11 @@ std::vector<std::int64_t> newly_unlocked_lessons(const courses::course& course,
 bool is_outside_course(const student_status& student);
 
 // The rules with the rule of one scope replaced; an empty `rule` removes it.
-std::vector<access_rule> replace_rule(std::vector<access_rule> rules, const std::string& scope,
-    std::int64_t scope_id, const std::optional<access_rule>& rule);
+std::vector<access_rule> replace_rule(std::vector<access_rule> rules, rule_scope scope, std::int64_t scope_id,
+    const std::optional<access_rule>& rule);
 
 // When each rule was saved, by its scope and scope ID.
-using rule_times = std::map<std::pair<std::string, std::int64_t>, base::time_point>;
+using rule_times = std::map<std::pair<rule_scope, std::int64_t>, base::time_point>;
 
 // For each lesson of `structure`, when the rule was saved that `after` replaces; empty if there is none. A lesson that
 // unlocks with the previous one shares that lesson's former rule.

@@ -7,18 +7,21 @@
 
 namespace coursegate::web_gateway {
 
-std::int64_t validate_scope(
-    std::int64_t course_id, const std::string& scope, std::optional<std::int64_t> scope_id)
+rule_scope validate_rule_scope(const std::string& name)
 {
-    if (scope == "course") {
+    return site::validate_choice<rule_scope>(name, "scope");
+}
+
+std::int64_t validate_scope_id(std::int64_t course_id, rule_scope scope, std::optional<std::int64_t> scope_id)
+{
+    if (scope == rule_scope::course) {
         if (scope_id && *scope_id != course_id)
             throw invalid("scope_id", "With the scope \"course\", this must be the course ID or be omitted.");
         return course_id;
     }
-    site::validate_one_of(scope, "scope", {"course", "module", "lesson"});
     if (!scope_id)
-        throw request_error(
-            error_kind::invalid, slug::missing_field, "The ID of the " + scope + " is required.", "scope_id");
+        throw request_error(error_kind::invalid, slug::missing_field,
+            "The ID of the " + std::string(base::name_of(scope)) + " is required.", "scope_id");
     return validate_id(*scope_id, "scope_id");
 }
 
@@ -30,12 +33,12 @@ courses::rule_kind validate_rule_kind(const std::string& name)
     return *courses::parse_rule_kind(site::validate_one_of(name, "rule", names));
 }
 
-access_rule validate_rule(std::int64_t course_id, const std::string& scope,
-    std::optional<std::int64_t> scope_id, const std::string& rule, std::optional<std::int64_t> days)
+access_rule validate_rule(std::int64_t course_id, rule_scope scope, std::optional<std::int64_t> scope_id,
+    const std::string& rule, std::optional<std::int64_t> days)
 {
     access_rule out;
     out.scope = scope;
-    out.scope_id = validate_scope(course_id, scope, scope_id);
+    out.scope_id = validate_scope_id(course_id, scope, scope_id);
     out.rule = validate_rule_kind(rule);
     if (properties_of(out.rule).needs_days) {
         if (!days)
@@ -69,12 +72,13 @@ void reject_env_overrides(const course_settings& desired, const course_settings&
         refuse("default_subscription", "BOOMSTREAM_SUBSCRIPTION");
 }
 
-std::string credentials_source(const course_settings& desired, const std::optional<course_settings>& from_env)
+course_source credentials_source(
+    const course_settings& desired, const std::optional<course_settings>& from_env)
 {
     if (!from_env || from_env->id != desired.id)
-        return "admin";
+        return course_source::admin;
     reject_env_overrides(desired, *from_env);
-    return "environment";
+    return course_source::environment;
 }
 
 } // namespace coursegate::web_gateway

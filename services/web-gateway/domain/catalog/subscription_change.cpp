@@ -1,6 +1,5 @@
 #include "domain/catalog/subscription_change.hpp"
 
-#include "coursegate/site/choice.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <algorithm>
@@ -18,17 +17,13 @@ constexpr auto subscription_is_shared =
 
 } // namespace
 
-std::string validate_subscription_type(std::string_view text, const std::string& field)
-{
-    return site::validate_one_of(text, field, {"group", "single"});
-}
-
 subscription_change plan_subscription_change(const media_catalog& media, const std::string& code,
-    const std::string& kind, const std::optional<std::set<std::string>>& subscription_videos)
+    std::optional<subscription_type> kind, const std::optional<std::set<std::string>>& subscription_videos)
 {
     subscription_change out{code, kind, media.existing};
     std::erase_if(out.videos, [&](const media_part& video) {
-        return video.subscription_code && type_of_subscription(media, *video.subscription_code) == "single";
+        return video.subscription_code &&
+               type_of_subscription(media, *video.subscription_code) == subscription_type::single;
     });
     if (subscription_videos) {
         out.missing = out.videos;
@@ -41,14 +36,14 @@ subscription_change plan_subscription_change(const media_catalog& media, const s
 std::string_view subscription_change_error(
     const subscription_change& change, const course& course, bool is_confirmed)
 {
-    if (change.kind == "group")
+    if (change.kind == subscription_type::group)
         return group_is_unsuitable;
     if (change.code == course.free_lessons_subscription_code)
         return subscription_is_shared;
     if (change.missing && !change.missing->empty())
         return msg("Some course videos are missing from the subscription. Add them in Boomstream, then check "
                    "again.");
-    if ((change.kind.empty() || !change.missing) && !is_confirmed)
+    if ((!change.kind || !change.missing) && !is_confirmed)
         return msg("Boomstream does not report the type or the videos of this subscription. Check both in "
                    "Boomstream, then confirm.");
     return {};
@@ -56,7 +51,7 @@ std::string_view subscription_change_error(
 
 std::string_view free_subscription_error(const media_catalog& media, const std::string& code)
 {
-    if (type_of_subscription(media, code) == "group")
+    if (type_of_subscription(media, code) == subscription_type::group)
         return group_is_unsuitable;
     if (code == media.default_subscription ||
         std::ranges::any_of(

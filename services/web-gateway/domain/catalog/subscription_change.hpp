@@ -11,13 +11,10 @@
 
 namespace coursegate::web_gateway {
 
-// Returns "group" or "single". Throws `request_error`, naming `field`.
-std::string validate_subscription_type(std::string_view text, const std::string& field);
-
 struct subscription_change
 {
     std::string code;
-    std::string kind;                 // "group", "single"; empty: unknown
+    std::optional<subscription_type> kind{};
     std::vector<media_part> videos{}; // all that do not name a subscription of type single already
     // Those of `videos` that the subscription lacks; nullopt if Boomstream's list is unreadable.
     std::optional<std::vector<media_part>> missing{};
@@ -25,7 +22,7 @@ struct subscription_change
 
 // `subscription_videos` holds the codes of the videos that Boomstream has in the subscription.
 subscription_change plan_subscription_change(const media_catalog& media, const std::string& code,
-    const std::string& kind, const std::optional<std::set<std::string>>& subscription_videos);
+    std::optional<subscription_type> kind, const std::optional<std::set<std::string>>& subscription_videos);
 
 // Why the change must not be made, as a translatable message; empty if it may. With `is_confirmed` the author vouches
 // for the type and the videos where Boomstream does not report them.

@@ -2,28 +2,35 @@
 
 #include <algorithm>
 #include <optional>
+#include <string_view>
+#include <utility>
 
 namespace coursegate::web_gateway {
 namespace {
 
+// The kinds of problem that always name the same part.
+constexpr std::pair<std::string_view, std::string_view> parts_by_kind[] = {
+    {"sweeps_late", "stepik-sync"},
+    {"stepik_unavailable", "stepik"},
+    {"writes_paused", "boomstream-grant"},
+    {"unlocking_stopped", "boomstream-grant"},
+    {"emails", "mail"},
+    {"disk_low", "disk"},
+};
+
 std::optional<std::string> failing_part_of(const open_problem& problem)
 {
-    const auto& kind = problem.kind;
-    if (kind == "sweeps_late")
-        return "stepik-sync";
-    if (kind == "stepik_unavailable")
-        return "stepik";
-    if ((kind == "videos_waiting" || kind == "revocations_failing") && problem.is_boomstream_outage)
+    for (const auto& [kind, part] : parts_by_kind)
+        if (kind == problem.kind)
+            return std::string(part);
+    const bool are_videos_waiting = problem.kind == "videos_waiting";           // open set
+    const bool are_revocations_failing = problem.kind == "revocations_failing"; // open set
+    if ((are_videos_waiting || are_revocations_failing) && problem.is_boomstream_outage)
         return "boomstream";
-    if (kind == "writes_paused" || kind == "unlocking_stopped" ||
-        (kind == "videos_waiting" && !problem.has_detail))
+    if (are_videos_waiting && !problem.has_detail)
         return "boomstream-grant";
-    if (kind == "emails")
-        return "mail";
-    if (kind.starts_with("backup"))
+    if (problem.kind.starts_with("backup"))
         return "backup";
-    if (kind == "disk_low")
-        return "disk";
     return std::nullopt;
 }
 

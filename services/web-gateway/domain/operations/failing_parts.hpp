@@ -10,7 +10,7 @@ namespace coursegate::web_gateway {
 
 struct open_problem
 {
-    std::string kind;
+    std::string kind; // as a slice.json declares it
     bool has_detail = false;
     bool is_boomstream_outage = false; // what its detail says
     bool is_critical_for_operators = false;

@@ -124,6 +124,25 @@ int email_heading_score(std::string_view heading)
     return mentions({"mail", "мейл", "почт", "пошт"}) ? 2 : 1;
 }
 
+bool is_name_column(student_column column)
+{
+    switch (column) {
+    case student_column::first_name:
+    case student_column::last_name:
+    case student_column::name_then_surname:
+    case student_column::surname_then_name:
+        return true;
+    case student_column::none:
+    case student_column::email:
+    case student_column::stepik_user_id:
+    case student_column::boom_code:
+    case student_column::locale:
+    case student_column::phone:
+        break;
+    }
+    return false;
+}
+
 std::string_view column_field_name(student_column column)
 {
     switch (column) {

@@ -37,6 +37,8 @@ bool is_vague_identity_heading(std::string_view heading);
 // and partners have emails, too, and score 0.
 int email_heading_score(std::string_view heading);
 
+bool is_name_column(student_column column);
+
 // The column's field name in the API; "first_name" for a cell with both names.
 std::string_view column_field_name(student_column column);
 

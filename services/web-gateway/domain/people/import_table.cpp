@@ -60,9 +60,8 @@ bool is_empty_placeholder(const std::string& cell, student_column column)
     const auto written = input::fold_without_punctuation(text);
     if (written.empty() || written[0] == '#')
         return true;
-    const auto field = column_field_name(column);
-    const bool is_name = field == "first_name" || field == "last_name"; // somebody may be called No or Null
-    return !is_name && std::find(words.begin(), words.end(), written) != words.end();
+    // Somebody may be called No or Null.
+    return !is_name_column(column) && std::find(words.begin(), words.end(), written) != words.end();
 }
 
 // ---- Column detection ----

@@ -2,9 +2,9 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 
 #include <optional>
-#include <string_view>
 
 namespace coursegate::web_gateway {
 
@@ -14,11 +14,14 @@ struct stored_expiry
     bool is_decided_here = false; // it was set or removed by other means than an import
 };
 
+// `overridden`: staff have decided otherwise.
+BOOST_DEFINE_ENUM_CLASS(import_effect, gains, keeps, loses, stays_ended, overridden)
+
 struct imported_access
 {
     std::optional<base::time_point> until{}; // after the import
     bool is_changed = false;
-    std::string_view effect; // gains, keeps, loses, stays_ended; overridden: staff have decided otherwise
+    import_effect effect{};
 };
 
 // A later import replaces what an earlier one has set, but never a decision of staff. `stored` is empty for a person

@@ -19,7 +19,7 @@ enum class identity_provider
 inline constexpr std::array all_identity_providers{
     identity_provider::google, identity_provider::telegram, identity_provider::stepik};
 
-// "google": in URLs, in accounts.sessions.signed_in_by and in the audit log.
+// "google": in URLs and in the audit log.
 constexpr std::string_view name_of(identity_provider provider)
 {
     return provider == identity_provider::google     ? "google"

@@ -2,9 +2,31 @@
 
 namespace coursegate::web_gateway {
 
-bool is_telegram_sign_in(std::string_view signed_in_by)
+bool is_telegram_sign_in(std::optional<sign_in_kind> signed_in_by)
 {
-    return signed_in_by == "telegram" || signed_in_by == "bot_link" || signed_in_by == "mini_app";
+    if (!signed_in_by)
+        return false;
+    switch (*signed_in_by) {
+    case sign_in_kind::code:
+    case sign_in_kind::password:
+    case sign_in_kind::google:
+    case sign_in_kind::stepik:
+    case sign_in_kind::mail_link:
+    case sign_in_kind::staff_link:
+        return false;
+    case sign_in_kind::telegram:
+    case sign_in_kind::bot_link:
+    case sign_in_kind::mini_app:
+        break;
+    }
+    return true;
+}
+
+std::string_view sign_in_method_name(std::optional<sign_in_kind> signed_in_by)
+{
+    if (!signed_in_by)
+        return {};
+    return base::name_of(is_telegram_sign_in(signed_in_by) ? sign_in_kind::telegram : *signed_in_by);
 }
 
 auth_challenge challenge_for_page(const auth_state& auth)

@@ -6,6 +6,7 @@
 #include "coursegate/site/visitor.hpp"
 
 #include <chrono>
+#include <optional>
 #include <string_view>
 
 namespace coursegate::web_gateway {
@@ -26,7 +27,10 @@ enum class auth_challenge
 
 // Whether the sign-in relied on Telegram alone. Anybody who takes over the Telegram account, or has the bot's
 // token, can sign in that way.
-bool is_telegram_sign_in(std::string_view signed_in_by);
+bool is_telegram_sign_in(std::optional<sign_in_kind> signed_in_by);
+
+// The name of the account's sign-in method that was used: "telegram" for every sign-in through Telegram.
+std::string_view sign_in_method_name(std::optional<sign_in_kind> signed_in_by);
 
 auth_challenge challenge_for_page(const auth_state& auth);
 // An admin needs a second factor. Other staff need one if they signed in through Telegram alone.

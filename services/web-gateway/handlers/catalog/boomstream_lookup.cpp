@@ -28,7 +28,7 @@ bool is_suitable(const std::string& code, const subscription_view& subscription,
     return subscription.videos &&
            (code == owner.default_subscription ||
                (code != owner.free_lessons_subscription_code &&
-                   (subscription.kind != "group" || subscription.videos->size() == 1)));
+                   (subscription.kind != subscription_type::group || subscription.videos->size() == 1)));
 }
 
 project_videos available_project_videos(const project_view& project, const media_view& catalog_view)

@@ -27,7 +27,7 @@ namespace coursegate::web_gateway {
 namespace {
 
 // The form as typed.
-struct calendar_input : rule_scope
+struct calendar_input : rule_place
 {
     std::string not_before{};
     std::string every_days{};
@@ -97,7 +97,8 @@ calendar_change validate_calendar_input(const calendar_input& entered, const vis
     if (entered.not_before.empty())
         return out;
     // Of a time that occurs twice, the first is meant: that is when the clocks have reached it.
-    out.not_before = site::validate_time_input({entered.not_before, out.time_zone, "first"}, "not_before");
+    out.not_before = site::validate_time_input(
+        {entered.not_before, out.time_zone, site::time_occurrence::first}, "not_before");
     if (!entered.every_days.empty())
         out.every_days =
             static_cast<int>(validate_number(entered.every_days, "every_days", 1, max_days_between_modules));
@@ -109,7 +110,7 @@ nlohmann::json calendar_page_json(gateway& app, const visitor& viewer, const cal
 {
     const page_translator tr(app.pages, viewer);
     auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
-    data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
+    data["back_path"] = path_of_rule_place(view.course.id, view.media, entered, "");
     data["place"] = entered.scope_key;
     data["not_before"] = entered.not_before;
     data["every_days"] = entered.every_days;
@@ -120,7 +121,8 @@ nlohmann::json calendar_page_json(gateway& app, const visitor& viewer, const cal
             {"date", tr.with_full_dates().format_event_time(date.not_before)},
             {"is_past", std::ranges::count(view.past_dates, date) > 0}};
         if (links_dates)
-            item["edit_path"] = path_of_course(view.course.id) + "/calendar?place=" + date.scope + ":" +
+            item["edit_path"] = path_of_course(view.course.id) +
+                                "/calendar?place=" + std::string(base::name_of(date.scope)) + ":" +
                                 std::to_string(date.scope_id);
         data["dates"].push_back(std::move(item));
     }
@@ -134,9 +136,10 @@ http::response render_calendar_form(gateway& app, const visitor& viewer, const c
     auto data = calendar_page_json(app, viewer, view, entered, true);
     data["wrong"] = error;
     data["where"] = scope_label(tr, view.media, entered.scope, entered.scope_id);
-    data["is_course"] = entered.scope == "course";
-    data["can_shift"] = entered.scope == "course" && first_module_date(view.dates, view.media.structure);
-    data["can_repeat"] = entered.scope != "lesson";
+    data["is_course"] = entered.scope == rule_scope::course;
+    data["can_shift"] =
+        entered.scope == rule_scope::course && first_module_date(view.dates, view.media.structure);
+    data["can_repeat"] = entered.scope != rule_scope::lesson;
     data["zone"] = site::format_time_zone(tr, time_zone_of_author(viewer), tr.now());
     return render_admin_page(
         app, viewer, courses_path, "course_calendar", std::move(data), error.empty() ? 200 : 422);
@@ -167,7 +170,7 @@ nlohmann::json unlock_dates_json(const course_calendar& dates)
 {
     auto out = nlohmann::json::array();
     for (const auto& date : dates)
-        out.push_back({{"scope", date.scope}, {"scope_id", date.scope_id},
+        out.push_back({{"scope", base::name_of(date.scope)}, {"scope_id", date.scope_id},
             {"unlock_not_before", base::to_iso8601(date.not_before)}});
     return out;
 }
@@ -180,12 +183,12 @@ async::task<http::response> course_calendar_page(gateway& app, http::request& re
     require_can_view(viewer, id);
     const auto view =
         co_await app.db.snapshot([&](db::transaction& tx) { return load_calendar_view(tx, id, "course"); });
-    calendar_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
+    calendar_input current{parse_rule_place(std::string(request.query.get("place").value_or("course")), id)};
     const auto* date = find_unlock_date(view.dates, current.scope, current.scope_id);
     const auto first = first_module_date(view.dates, view.media.structure);
-    if (current.scope == "course" && first)
+    if (current.scope == rule_scope::course && first)
         date = &*first;
-    else if (current.scope == "course")
+    else if (current.scope == rule_scope::course)
         current.every_days = "7";
     if (date != nullptr)
         current.not_before = site::to_time_input(date->not_before, time_zone_of_author(viewer)).local;
@@ -201,7 +204,7 @@ async::task<http::response> course_calendar_form(gateway& app, http::request& re
     auto submitted = submitted_form(request);
     const bool saves = submitted.text("step") == "save";
     const bool locks = read_lock_option(submitted, viewer, id);
-    calendar_input entered{parse_rule_scope(submitted.text("place"), id)};
+    calendar_input entered{parse_rule_place(submitted.text("place"), id)};
     entered.not_before = submitted.text("not_before");
     entered.every_days = submitted.text_or("every_days", "");
     entered.reason = submitted.text_or("reason", "");
@@ -227,7 +230,7 @@ async::task<http::response> course_calendar_form(gateway& app, http::request& re
     };
     const auto wrong = co_await catch_form_error_text(app.pages, viewer, work());
     if (wrong.empty() && saves)
-        co_return http::response::redirect(path_of_rule_scope(id, view.media, entered, "dates"));
+        co_return http::response::redirect(path_of_rule_place(id, view.media, entered, "dates"));
     if (wrong.empty())
         co_return render_calendar_impact(app, viewer, view, entered);
     view =
@@ -240,8 +243,8 @@ async::task<http::response> put_unlock_dates_route(gateway& app, api_call& call)
     const auto id = path_id(call.request, "course_id");
     body_reader body(call.request);
     calendar_change change;
-    change.scope = body.text("scope");
-    change.scope_id = validate_scope(id, change.scope, body.optional_integer("scope_id"));
+    change.scope = body.choice<rule_scope>("scope");
+    change.scope_id = validate_scope_id(id, change.scope, body.optional_integer("scope_id"));
     const auto date = body.nullable_text("unlock_not_before");
     change.every_days = body.optional_integer("every_days", 1, max_days_between_modules);
     change.time_zone = validate_calendar_zone(body.optional_text("time_zone"), call.viewer);
@@ -264,7 +267,7 @@ async::task<http::response> unlock_date_preview_route(gateway& app, api_call& ca
     const auto id = path_id(call.request, "course_id");
     query_reader query(call.request);
     calendar_change change;
-    change.scope = query.required_text("scope");
+    const auto scope_name = query.required_text("scope");
     const auto scope_id = query.id("scope_id");
     change.not_before = query.text("unlock_not_before", validate_time);
     if (const auto days = query.text("every_days"))
@@ -273,7 +276,8 @@ async::task<http::response> unlock_date_preview_route(gateway& app, api_call& ca
     change.time_zone = validate_calendar_zone(query.text("time_zone"), call.viewer);
     query.reject_unread_fields();
     require_can_edit(call.staff.rights, id, "course_id"); // the response names people
-    change.scope_id = validate_scope(id, change.scope, scope_id);
+    change.scope = validate_rule_scope(scope_name);
+    change.scope_id = validate_scope_id(id, change.scope, scope_id);
     const auto view = co_await app.db.snapshot([&](db::transaction& tx) {
         return preview_calendar_change(tx, call.viewer, call.staff.rights.sees_all, id, change);
     });

@@ -175,7 +175,7 @@ http::response render_connect_page(gateway& app, const visitor& viewer, const cr
     if (existing.course) {
         data["path"] = path_of_course(entered.course_id);
         data["course_title"] = existing.course->name();
-        data["by_environment"] = existing.course->source == "environment";
+        data["by_environment"] = existing.course->source == course_source::environment;
         add_other_key_holders(data, tr, existing);
         data["has_api_key"] = existing.course->has_boomstream_key;
         if (const auto& updated_at = existing.course->stepik_keys_updated_at)
@@ -325,7 +325,7 @@ async::task<http::response> connect_course_form(gateway& app, http::request& req
     const page_translator tr(app.pages, viewer);
     std::vector<std::string> errors;
     course_settings desired;
-    std::string source;
+    course_source source{};
     try {
         desired = settings_from_input(entered);
         source = credentials_source(desired, app.environment_course);
@@ -383,8 +383,8 @@ async::task<http::response> connect_course_form(gateway& app, http::request& req
                 start_course_copy(tx, by, *entered.copy_from, saved.course, saved.created,
                     entered.may_drop_paywall, entered.first_unlock_date);
             const auto& code = saved.course.default_subscription;
-            if (code && !check.subscription_kind.empty())
-                put_subscription(tx, by, saved.course, *code, check.subscription_kind);
+            if (code && check.subscription_kind)
+                put_subscription(tx, by, saved.course, *code, *check.subscription_kind);
             if (entered.consents_to_test && needs_connection_test(tx, desired, existing))
                 request_probe(tx, by, desired.id, "");
         })));

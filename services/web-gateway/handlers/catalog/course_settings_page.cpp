@@ -54,7 +54,7 @@ nlohmann::json sync_status_json(const page_translator& tr, const pages& site, co
                 tr.text(msg("until the new expiry date is fully synced to Boomstream; {left} remaining"),
                     {{"left", tr.number(count)}});
         }
-        if (state.provider->circuit != "closed")
+        if (state.provider->circuit != base::circuit_state::closed)
             out["circuit"] = tr.text(
                 msg("Requests are paused after repeated failures. A test request is sent periodically."));
     }

@@ -25,7 +25,7 @@ async::task<credential_check> verify_credentials(course_checks& checks, course_c
     if (!keys.checks_boomstream || !keys.boomstream_api_key)
         co_return out;
     auto at_boomstream = co_await checks.boomstream.check_key(*keys.boomstream_api_key, keys.subscription);
-    out.subscription_kind = std::move(at_boomstream.subscription_type);
+    out.subscription_kind = base::find_enum<subscription_type>(at_boomstream.subscription_type);
     if (at_boomstream.problem)
         out.problems.push_back(*at_boomstream.problem);
     co_return out;
@@ -68,7 +68,7 @@ async::task<project_view> fetch_project_subscriptions(course_checks& checks, bas
         if (out.subscriptions.contains(listed.code) || !may_serve_students(listed.name))
             continue;
         auto view = co_await checks.boomstream.list_videos(api_key, listed.code);
-        view.kind = listed.type;
+        view.kind = base::find_enum<subscription_type>(listed.type);
         out.subscriptions.emplace(listed.code, std::move(view));
         if (is_enough(out))
             break;

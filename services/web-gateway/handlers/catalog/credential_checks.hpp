@@ -40,9 +40,9 @@ struct course_credentials
 struct credential_check
 {
     std::vector<credential_problem> problems;
-    std::string title;             // of the course, as Stepik has it
-    std::string subscription_kind; // "group", "single"; empty: unknown
-    bool is_managed = false;       // Stepik says that the application's owner manages the course
+    std::string title; // of the course, as Stepik has it
+    std::optional<subscription_type> subscription_kind{};
+    bool is_managed = false; // Stepik says that the application's owner manages the course
 };
 
 // Tries each kind of call that the main job needs. None changes anything, so a crash leaves nothing anywhere.

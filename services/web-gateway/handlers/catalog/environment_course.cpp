@@ -21,8 +21,9 @@ async::task<void> environment_course::start()
     actor by;
     by.principal = "environment";
     by.request_id = base::to_string(base::new_uuid());
-    const auto done = co_await db_.transact(
-        [&](db::transaction& tx) { return put_course(tx, keys_, by, *configured_, "environment"); });
+    const auto done = co_await db_.transact([&](db::transaction& tx) {
+        return put_course(tx, keys_, by, *configured_, course_source::environment);
+    });
     if (done.changed)
         log::info("saved the course configured in the environment",
             {{"course_id", done.course.id}, {"created", done.created}});

@@ -148,7 +148,7 @@ std::string free_lesson_blocker(
                    : tr.text(msg("We could not create a subscription for visitors in Boomstream."));
     if (const auto obstacle = free_subscription_error(view.media, *code); !obstacle.empty())
         return tr.text(obstacle);
-    if (type_of_subscription(view.media, *code).empty())
+    if (!type_of_subscription(view.media, *code))
         return tr.text(
             msg("Boomstream has not reported the subscription type yet. If this persists, check the code "
                 "or select the type under “Subscription”."));

@@ -51,7 +51,7 @@ std::vector<lesson_table_row> lesson_table_rows(const page_translator& tr, const
     for (const auto& problem : view.problems) {
         auto& row = by_lesson[problem.lesson_id];
         row.is_reported = true;
-        row.is_disabled |= problem.kind == "lesson_disabled";
+        row.is_disabled |= problem.kind == "lesson_disabled"; // open set
         row.waiting_students = std::max(row.waiting_students, problem.students);
     }
     std::vector<lesson_table_row> out;
@@ -136,7 +136,7 @@ std::string rule_cell_text(const page_translator& tr, courses::rule_kind rule, c
 
 // Empty if the scope has no rule of its own.
 std::string own_rule_text(
-    const page_translator& tr, const lesson_table_view& view, std::string_view scope, std::int64_t id)
+    const page_translator& tr, const lesson_table_view& view, rule_scope scope, std::int64_t id)
 {
     for (const auto& r : view.rules)
         if (r.scope == scope && r.scope_id == id)
@@ -175,7 +175,7 @@ nlohmann::json lesson_table_row_json(
         {"lesson_path", path_of_course(view.course.id) + "/lessons/" + std::to_string(lesson.id)},
         {"badge", lesson_badge_json(tr, row)}, {main_action_of(row), true},
         {"rule", rule_cell_text(tr, effective_rule_kind(view.media, lesson, rule.rule), rule.days)},
-        {"has_own_rule", rule.scope == "lesson"}, {"is_free", row.is_free},
+        {"has_own_rule", rule.scope == rule_scope::lesson}, {"is_free", row.is_free},
         {"own_date", unlock_date_text(tr, lesson.is_free ? std::nullopt : lesson.own_date)},
         {"fails_for_visitors", row.fails_for_visitors}, {"is_disabled", row.is_disabled},
         {"awaits_video", row.videos.empty() && row.is_reported}};
@@ -203,10 +203,10 @@ nlohmann::json lesson_table_modules(
         const auto& lesson = *row.lesson;
         const auto id = lesson.is_removed ? std::string() : std::to_string(lesson.module_id);
         if (out.empty() || out.back()["module_id"] != id)
-            out.push_back(
-                {{"module_id", id}, {"module_rule", own_rule_text(tr, view, "module", lesson.module_id)},
-                    {"module_title", numbered_module_title(lesson)},
-                    {"module_date", unlock_date_text(tr, lesson.module_date)}});
+            out.push_back({{"module_id", id},
+                {"module_rule", own_rule_text(tr, view, rule_scope::module, lesson.module_id)},
+                {"module_title", numbered_module_title(lesson)},
+                {"module_date", unlock_date_text(tr, lesson.module_date)}});
         out.back()["lessons"].push_back(lesson_table_row_json(tr, view, row));
     }
     return out;
@@ -232,7 +232,7 @@ nlohmann::json lesson_table_figures(
                             msg("{ready} of {n} videos are ready"), expected, {{"ready", tr.number(ready)}});
     if (const auto n = std::ranges::count_if(rows, &lesson_table_row::needs_attention); n > 0)
         out["attention"] = tr.plural(msg("{n} lesson needs attention"), msg("{n} lessons need attention"), n);
-    out["course_rule"] = own_rule_text(tr, view, "course", view.course.id);
+    out["course_rule"] = own_rule_text(tr, view, rule_scope::course, view.course.id);
     return out;
 }
 

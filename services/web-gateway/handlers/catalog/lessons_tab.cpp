@@ -79,7 +79,7 @@ std::string subscription_usage_text(
         return missing_subscription_text(tr, usage.code);
     if (lessons == 0)
         return tr.text(subscription_dependents_text(view, usage.code));
-    if (usage.kind.empty())
+    if (!usage.kind)
         return tr.text(msg("The subscription type is unknown, so its videos cannot be unlocked."));
     if (usage.exposed_lesson_count > 0)
         return tr.plural(
@@ -88,8 +88,9 @@ std::string subscription_usage_text(
             msg("One code unlocks all its videos in Boomstream ({n} lessons). Only the player on this site "
                 "keeps a lesson locked until it is passed."),
             usage.exposed_lesson_count);
-    return tr.text(usage.kind == "single" ? msg("Each student has a separate code for each video.")
-                                          : msg("Used by one lesson, so its code unlocks nothing else."));
+    return tr.text(usage.kind == subscription_type::single
+                       ? msg("Each student has a separate code for each video.")
+                       : msg("Used by one lesson, so its code unlocks nothing else."));
 }
 
 nlohmann::json subscriptions_json(const page_translator& tr, const lessons_tab_view& view)
@@ -98,9 +99,9 @@ nlohmann::json subscriptions_json(const page_translator& tr, const lessons_tab_v
     for (const auto& usage : subscription_uses(view.table.media)) {
         nlohmann::json item;
         item["code"] = usage.code;
-        const auto known =
-            usage.kind == "single" ? msg("one video per code") : msg("one code for all videos");
-        item["kind"] = tr.text(usage.kind.empty() ? msg("type unknown") : known);
+        const auto known = usage.kind == subscription_type::single ? msg("one video per code")
+                                                                   : msg("one code for all videos");
+        item["kind"] = tr.text(usage.kind ? known : msg("type unknown"));
         item["is_default"] = usage.is_default;
         item["lessons"] = usage.lessons.empty() ? ""
                                                 : tr.plural(msg("{n} lesson"), msg("{n} lessons"),
@@ -137,17 +138,17 @@ void add_course_notices(
         data["failed_probe"] = probe_status_text(tr, view.last_probe);
 }
 
-std::string_view lessons_tab_message(const std::string& outcome)
+std::string_view lessons_tab_message(const std::string& done)
 {
-    if (outcome == "videos")
+    if (done == "videos")
         return msg("Videos saved.");
-    if (outcome == "resumed")
+    if (done == "resumed")
         return msg("Course resumed. Lessons that were passed in the meantime will unlock.");
-    if (outcome == "dates")
+    if (done == "dates")
         return msg("Dates saved.");
-    if (outcome == "rule")
+    if (done == "rule")
         return msg("Rule saved.");
-    return outcome.starts_with("connected") ? msg("API keys saved.") : msg("Saved.");
+    return done.starts_with("connected") ? msg("API keys saved.") : msg("Saved.");
 }
 
 } // namespace

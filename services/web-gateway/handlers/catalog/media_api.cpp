@@ -1,7 +1,7 @@
 #include "handlers/catalog/media_api.hpp"
 
 #include "domain/catalog/media_table.hpp"
-#include "domain/catalog/subscription_change.hpp"
+#include "domain/catalog/subscription_type.hpp"
 #include "domain/errors.hpp"
 #include "handlers/catalog/unlisted_videos.hpp"
 #include "handlers/middleware/json_serializers.hpp"
@@ -233,7 +233,7 @@ async::task<http::response> put_subscription_route(gateway& app, api_call& call)
     const auto course_id = path_id(call.request, "course_id");
     const auto code = validate_subscription_code(call.request.path_parameters.at("code"), "code");
     body_reader body(call.request);
-    const auto kind = validate_subscription_type(body.text("kind"), "kind");
+    const auto kind = body.choice<subscription_type>("kind");
     call.by.reason = body.optional_reason();
     body.reject_unread_fields();
 

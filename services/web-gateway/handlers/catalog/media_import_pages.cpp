@@ -138,7 +138,7 @@ nlohmann::json exposure_warnings(const page_translator& tr, const media_view& vi
 {
     auto media = view.media; // the type of a subscription that is new to the course is not stored yet
     for (const auto& [code, reported] : at_boomstream.subscriptions)
-        if (!reported.kind.empty())
+        if (reported.kind)
             media.kinds[code] = reported.kind;
     auto out = nlohmann::json::array();
     for (const auto& usage : subscriptions_exposed_by(media, import_plan.plan))
@@ -298,7 +298,8 @@ http::response render_media_diff(gateway& app, const visitor& viewer, const medi
 // Pasted, or a file.
 struct media_table_input
 {
-    std::string step;
+    bool saves = false; // otherwise it asks for the preview
+    bool replaces_all = false;
     std::string text;
     std::string fingerprint;
     bool adds_to_subscription = false; // the preview has warned of it
@@ -315,7 +316,9 @@ media_table_input parse_media_form(const http::request& request)
         return out;
     }
     auto submitted = submitted_form(request, form::signed_in_limits);
-    out.step = submitted.text("step");
+    const auto& step = submitted.text("step");
+    out.replaces_all = step == "save";
+    out.saves = out.replaces_all || step == "add";
     out.text = submitted.text("table");
     out.fingerprint = submitted.text_or("mark", "");
     out.adds_to_subscription = submitted.text_or("add_to_subscription", "") == "on";
@@ -388,7 +391,8 @@ async::task<http::response> preview_media_changes(
         const auto all = co_await app.checks.boomstream.list_subscriptions(*view.api_key);
         for (const auto& listed : all.subscriptions)
             if (at_boomstream.subscriptions.contains(listed.code))
-                at_boomstream.subscriptions.at(listed.code).kind = listed.type;
+                at_boomstream.subscriptions.at(listed.code).kind =
+                    base::find_enum<subscription_type>(listed.type);
     }
     auto show = [&] {
         return render_media_diff(app, viewer, view, text, table, import_plan, at_boomstream, unlisted);
@@ -412,8 +416,7 @@ async::task<http::response> media_import_form(gateway& app, http::request& reque
     catch (const input::table_error& error) {
         error_text = translate_error(app.pages, viewer.language, error.message());
     }
-    if (sent.step == "save" || sent.step == "add") {
-        const bool replaces_all = sent.step == "save";
+    if (sent.saves) {
         const auto by = viewer.as_actor(request);
         auto body = [&](db::transaction& tx) {
             const auto course = require_course(tx, id, "course");
@@ -422,8 +425,8 @@ async::task<http::response> media_import_form(gateway& app, http::request& reque
             if (media_fingerprint(media) != sent.fingerprint)
                 return save_outcome::conflict;
             const auto p = plan_media_import(media, read_media_table(sent.text, media));
-            if (!p.may_save ||
-                put_media(tx, by, course, p.valid_rows, std::nullopt, false, replaces_all).first_refused())
+            if (!p.may_save || put_media(tx, by, course, p.valid_rows, std::nullopt, false, sent.replaces_all)
+                                   .first_refused())
                 return save_outcome::not_savable;
             return save_outcome::done;
         };

@@ -28,7 +28,7 @@ namespace {
 
 // A rule as typed in the form: its scope and its name. Without `rule`, the scope inherits the rule of the enclosing
 // scope.
-struct rule_input : rule_scope
+struct rule_input : rule_place
 {
     std::string name{}; // "default", or the name of a courses::rule_kind
     std::string days{};
@@ -44,7 +44,7 @@ void validate_rule_input(rule_input& out, std::int64_t course_id)
     std::optional<std::int64_t> days;
     if (properties_of(validate_rule_kind(out.name)).needs_days) // the form always sends the field
         days = validate_number(out.days, "days", 0, 3650);
-    const auto id = out.scope == "course" ? std::nullopt : std::optional(out.scope_id);
+    const auto id = out.scope == rule_scope::course ? std::nullopt : std::optional(out.scope_id);
     out.rule = validate_rule(course_id, out.scope, id, out.name, days);
 }
 
@@ -93,7 +93,7 @@ http::response render_rule_form(gateway& app, const visitor& viewer, const rules
     const rule_input& entered, const std::string& error)
 {
     auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
-    data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
+    data["back_path"] = path_of_rule_place(view.course.id, view.media, entered, "");
     data["wrong"] = error;
     add_rule_form_data(data, page_translator(app.pages, viewer), view, entered, rights_of(viewer));
     return render_admin_page(
@@ -115,7 +115,7 @@ http::response render_rule_impact(gateway& app, const visitor& viewer, const rul
 {
     const page_translator tr(app.pages, viewer);
     auto data = course_header_json(app, view.course, view.summary, "lessons", viewer);
-    data["back_path"] = path_of_rule_scope(view.course.id, view.media, entered, "");
+    data["back_path"] = path_of_rule_place(view.course.id, view.media, entered, "");
     data["place"] = entered.scope_key;
     data["rule"] = entered.name;
     data["days"] = entered.days;
@@ -158,8 +158,8 @@ async::task<http::response> rules_page(gateway& app, http::request& request, con
     const auto id = path_id(request, "course_id");
     require_can_view(viewer, id);
     const auto view = co_await app.db.snapshot([&](db::transaction& tx) { return load_rules_view(tx, id); });
-    rule_input current{parse_rule_scope(std::string(request.query.get("place").value_or("course")), id)};
-    current.name = current.scope == "course" ? "on_pass" : "default";
+    rule_input current{parse_rule_place(std::string(request.query.get("place").value_or("course")), id)};
+    current.name = current.scope == rule_scope::course ? "on_pass" : "default";
     for (const auto& rule : view.rules)
         if (rule.scope == current.scope && rule.scope_id == current.scope_id) {
             current.name = to_string(rule.rule);
@@ -177,7 +177,7 @@ async::task<http::response> rule_form(gateway& app, http::request& request, cons
     auto submitted = submitted_form(request);
     const bool saves = submitted.text("step") == "save";
     const bool locks = read_lock_option(submitted, viewer, id);
-    rule_input entered{parse_rule_scope(submitted.text("place"), id)};
+    rule_input entered{parse_rule_place(submitted.text("place"), id)};
     entered.reason = submitted.text_or("reason", "");
     entered.name = submitted.text("rule");
     entered.days = submitted.text("days");
@@ -228,7 +228,7 @@ async::task<http::response> rule_form(gateway& app, http::request& request, cons
     }
     const auto view = co_await app.db.snapshot(load);
     if (!rejection)
-        co_return http::response::redirect(path_of_rule_scope(view.course.id, view.media, entered, "rule"));
+        co_return http::response::redirect(path_of_rule_place(view.course.id, view.media, entered, "rule"));
     viewer.refused_field = rejection->field();
     const auto sentence = page_translator(app.pages, viewer).text(rule_error_message(*rejection));
     co_return render_rule_form(app, viewer, view, entered, sentence);
@@ -238,7 +238,7 @@ async::task<http::response> rule_impact_route(gateway& app, api_call& call)
 {
     const auto id = path_id(call.request, "course_id");
     query_reader query(call.request);
-    const auto scope = query.required_text("scope");
+    const auto scope_name = query.required_text("scope");
     const auto scope_id = query.id("scope_id");
     const auto name = query.text("rule");
     std::optional<std::int64_t> days;
@@ -246,7 +246,8 @@ async::task<http::response> rule_impact_route(gateway& app, api_call& call)
         days = validate_number(*text, "days", 0, 3650);
     query.reject_unread_fields();
     require_can_edit(call.staff.rights, id, "course_id"); // the response names people
-    const auto validated_id = validate_scope(id, scope, scope_id);
+    const auto scope = validate_rule_scope(scope_name);
+    const auto validated_id = validate_scope_id(id, scope, scope_id);
     const auto rule = name ? std::optional(validate_rule(id, scope, scope_id, *name, days)) : std::nullopt;
     site::contact_links links;
     const auto gains = co_await app.db.snapshot([&](db::transaction& tx) {

@@ -14,13 +14,13 @@ async::task<http::response> put_rule_route(gateway& app, api_call& call)
 {
     const auto course_id = path_id(call.request, "course_id");
     body_reader body(call.request);
-    const auto scope = body.text("scope");
+    const auto scope_name = body.text("scope");
     const auto scope_id = body.optional_integer("scope_id");
     const auto name = body.text("rule");
     const auto days = body.optional_integer("days");
     call.by.reason = body.optional_reason();
     body.reject_unread_fields();
-    const auto rule = validate_rule(course_id, scope, scope_id, name, days);
+    const auto rule = validate_rule(course_id, validate_rule_scope(scope_name), scope_id, name, days);
     require_rule_permission(call.staff.rights, validate_rule_kind(name));
 
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
@@ -36,19 +36,20 @@ async::task<http::response> remove_rule_route(gateway& app, api_call& call)
     const auto course_id = path_id(call.request, "course_id");
     query_reader query(call.request);
     body_reader body(call.request);
-    auto scope = query.text("scope");
+    auto scope_name = query.text("scope");
     auto scope_id = query.id("scope_id");
     query.reject_unread_fields();
-    if (!scope)
-        scope = body.text("scope");
+    if (!scope_name)
+        scope_name = body.text("scope");
     if (const auto id = body.optional_integer("scope_id"))
         scope_id = id;
     call.by.reason = body.optional_reason();
     body.reject_unread_fields();
-    const auto id = validate_scope(course_id, *scope, scope_id);
+    const auto scope = validate_rule_scope(*scope_name);
+    const auto id = validate_scope_id(course_id, scope, scope_id);
 
     co_return co_await write_idempotently(app, call, [&](db::transaction& tx) {
-        remove_rule(tx, call.by, require_course(tx, course_id, "course_id"), *scope, id);
+        remove_rule(tx, call.by, require_course(tx, course_id, "course_id"), scope, id);
         return stored_response{204, ""};
     });
 }

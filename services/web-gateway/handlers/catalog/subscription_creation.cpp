@@ -24,7 +24,7 @@ async::task<next_attempt> create_or_find(gateway& app, base::secret api_key, sub
     const auto listed =
         std::ranges::find(all.subscriptions, request.name, &boomstream::listed_subscription::name);
     if (listed != all.subscriptions.end()) {
-        if (listed->type != "single")
+        if (base::find_enum<subscription_type>(listed->type) != subscription_type::single)
             co_return next_attempt::never;
         request.subscription_code = listed->code;
         co_return next_attempt::at_once;
@@ -85,7 +85,7 @@ void assign_to_course(
     actor by;
     by.principal = service_name;
     const auto& code = *request.subscription_code;
-    put_subscription(tx, by, owner, code, "single");
+    put_subscription(tx, by, owner, code, subscription_type::single);
     finish_subscription_request(tx, request);
     if (request.audience == subscription_audience::visitors) {
         if (!owner.free_lessons_subscription_code)

@@ -110,7 +110,7 @@ nlohmann::json change_preview(
     out["blocked_reason"] = obstacle.empty() ? std::string() : tr.text(obstacle);
     out["is_possible"] = subscription_change_error(change, view.course, true).empty();
     out["missing"] = nlohmann::json::array();
-    if (change.missing && change.kind != "group")
+    if (change.missing && change.kind != subscription_type::group)
         for (const auto& m : *change.missing)
             out["missing"].push_back(video_label(view.media, m));
     out["has_missing"] = !out["missing"].empty();
@@ -151,9 +151,10 @@ nlohmann::json subscription_card_json(db::transaction& tx, const page_translator
     for (const auto& code : status.subscriptions_of_unknown_kind)
         data["subscriptions_of_unknown_kind"].push_back({{"code", code}});
     for (const auto& use : subscription_uses(media))
-        if (!use.kind.empty() && !media.created_subscriptions.contains(use.code) &&
+        if (use.kind && !media.created_subscriptions.contains(use.code) &&
             (use.videos > 0 || use.is_default || use.code == course.free_lessons_subscription_code))
-            data["known"]["types"].push_back({{"code", use.code}, {"is_" + use.kind, true}});
+            data["known"]["types"].push_back(
+                {{"code", use.code}, {"is_" + std::string(base::name_of(*use.kind)), true}});
     return data;
 }
 
@@ -243,7 +244,7 @@ async::task<http::response> subscription_type_form(
     require_can_edit(viewer, id);
     auto submitted = submitted_form(request);
     const auto code = validate_subscription_code(submitted.text("code"), "code");
-    const auto kind = validate_subscription_type(submitted.text("kind"), "kind");
+    const auto kind = submitted.choice<subscription_type>("kind");
     const int confirmed = read_confirmed_loss(submitted);
     submitted.reject_unread_fields();
     const auto by = viewer.as_actor(request);
@@ -252,7 +253,7 @@ async::task<http::response> subscription_type_form(
     co_await app.db.transact([&](db::transaction& tx) {
         edited = require_course(tx, id, "course");
         for (const auto& use : subscription_uses(load_media_catalog(tx, edited)))
-            if (use.code == code && !use.kind.empty() && use.kind != kind)
+            if (use.code == code && use.kind && use.kind != kind)
                 at_risk = count_video_holders(tx, id, use.lessons);
         if (at_risk <= confirmed)
             put_subscription(tx, by, edited, code, kind);
@@ -292,7 +293,7 @@ async::task<http::response> change_subscription_route(gateway& app, api_call& ca
     const auto v = co_await look_up_subscription(app, requested_change);
     const auto change = plan_change(v.media, requested_change.code, requested_change.reported);
     nlohmann::json out;
-    out["kind"] = change.kind.empty() ? nlohmann::json() : nlohmann::json(change.kind);
+    out["kind"] = json_of(change.kind);
     out["missing_videos"] = change.missing ? nlohmann::json::array() : nlohmann::json();
     for (const auto& m : change.missing.value_or(std::vector<media_part>()))
         out["missing_videos"].push_back(json_of(m));

@@ -21,9 +21,10 @@ async::task<void> sync_subscription_types(gateway& app)
     by.principal = service_name;
     co_await app.db.transact([&](db::transaction& tx) {
         for (const auto& subscription : listed.subscriptions)
-            if (!subscription.type.empty() && view.media.kinds.contains(subscription.code) &&
-                view.media.kinds.at(subscription.code) != subscription.type)
-                put_subscription(tx, by, view.course, subscription.code, subscription.type);
+            if (const auto type = base::find_enum<subscription_type>(subscription.type);
+                type && view.media.kinds.contains(subscription.code) &&
+                view.media.kinds.at(subscription.code) != type)
+                put_subscription(tx, by, view.course, subscription.code, *type);
     });
 }
 

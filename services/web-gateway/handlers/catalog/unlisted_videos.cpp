@@ -60,7 +60,7 @@ std::string_view effect_of_adding(const media_catalog& media, const std::optiona
     if (!subscription)
         return texts::msg(
             "We protect the videos with a new subscription in Boomstream. They will then need an access code wherever they are embedded.");
-    return type_of_subscription(media, *subscription) == "single"
+    return type_of_subscription(media, *subscription) == subscription_type::single
                ? texts::msg(
                      "Once a video is in the subscription, it needs an access code wherever it is embedded.")
                : texts::msg(

@@ -38,25 +38,25 @@ std::string lockable_text(const page_translator& tr, const std::vector<user_less
 
 } // namespace
 
-rule_scope parse_rule_scope(const std::string& key, std::int64_t course_id)
+rule_place parse_rule_place(const std::string& key, std::int64_t course_id)
 {
-    rule_scope out;
+    rule_place out;
     out.scope_key = key;
     const auto colon = key.find(':');
-    out.scope = key.substr(0, colon);
     std::optional<std::int64_t> id;
     if (colon != key.npos)
         id = validate_number(key.substr(colon + 1), "place", 1, INT64_MAX);
-    out.scope_id = validate_scope(course_id, out.scope, id);
+    out.scope = validate_rule_scope(key.substr(0, colon));
+    out.scope_id = validate_scope_id(course_id, out.scope, id);
     return out;
 }
 
 std::string scope_label(
-    const page_translator& tr, const media_catalog& media, const std::string& scope, std::int64_t id)
+    const page_translator& tr, const media_catalog& media, rule_scope scope, std::int64_t id)
 {
-    if (scope == "course")
+    if (scope == rule_scope::course)
         return tr.text(msg("entire course"));
-    if (scope == "lesson")
+    if (scope == rule_scope::lesson)
         return title_of(media, id);
     const auto found = std::find_if(media.structure.begin(), media.structure.end(),
         [&](const lesson& lesson) { return lesson.module_id == id; });
@@ -64,12 +64,12 @@ std::string scope_label(
         {{"title", found == media.structure.end() ? std::to_string(id) : found->module_title}});
 }
 
-std::string path_of_rule_scope(
-    std::int64_t course_id, const media_catalog& media, const rule_scope& scope, const std::string& outcome)
+std::string path_of_rule_place(
+    std::int64_t course_id, const media_catalog& media, const rule_place& place, const std::string& outcome)
 {
     for (const auto& lesson : media.structure)
-        if (!lesson.is_removed && scope.scope != "course" &&
-            scope.scope_id == (scope.scope == "lesson" ? lesson.id : lesson.module_id))
+        if (!lesson.is_removed && place.scope != rule_scope::course &&
+            place.scope_id == (place.scope == rule_scope::lesson ? lesson.id : lesson.module_id))
             return path_of_lesson_row(course_id, lesson.id, outcome);
     return path_of_course(course_id) + (outcome.empty() ? "" : "?done=" + outcome);
 }

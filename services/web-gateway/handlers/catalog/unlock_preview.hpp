@@ -12,22 +12,22 @@
 
 namespace coursegate::web_gateway {
 
-struct rule_scope
+struct rule_place
 {
     std::string scope_key; // "course", "module:50", "lesson:501"
-    std::string scope;
+    rule_scope scope{};
     std::int64_t scope_id = 0;
 };
 
 // Throws `request_error`.
-rule_scope parse_rule_scope(const std::string& key, std::int64_t course_id);
+rule_place parse_rule_place(const std::string& key, std::int64_t course_id);
 
 std::string scope_label(
-    const page_translator& tr, const media_catalog& media, const std::string& scope, std::int64_t id);
+    const page_translator& tr, const media_catalog& media, rule_scope scope, std::int64_t id);
 
 // The row of the lesson, or of the module's first lesson.
-std::string path_of_rule_scope(
-    std::int64_t course_id, const media_catalog& media, const rule_scope& scope, const std::string& outcome);
+std::string path_of_rule_place(
+    std::int64_t course_id, const media_catalog& media, const rule_place& place, const std::string& outcome);
 
 // A member of the team who may not see students gets only their number.
 std::size_t visible_names_limit(const visitor& viewer, std::int64_t course_id);

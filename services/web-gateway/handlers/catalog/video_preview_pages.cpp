@@ -21,6 +21,9 @@
 namespace coursegate::web_gateway {
 namespace {
 
+// Who says that a preview has played.
+BOOST_DEFINE_ENUM_CLASS(playback_witness, player, author, window)
+
 constexpr std::chrono::minutes max_preview_wait{1};
 
 // Why the video has no code; empty if it has one or may still get one.
@@ -144,15 +147,14 @@ async::task<http::response> confirm_playback_form(gateway& app, http::request& r
     require_can_edit(viewer, id);
     const auto lesson_id = path_id(request, "lesson_id");
     auto f = submitted_form(request);
-    const auto confirmed_by =
-        site::validate_one_of(f.text("confirmed_by"), "confirmed_by", {"player", "author", "window"});
+    const auto confirmed_by = f.choice<playback_witness>("confirmed_by");
     f.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     co_await app.db.transact([&](db::transaction& tx) {
         require_course(tx, id, "course");
-        if (confirmed_by == "player")
+        if (confirmed_by == playback_witness::player)
             record_report_of_preview(tx, app.keys, id);
-        else if (confirmed_by == "window")
+        else if (confirmed_by == playback_witness::window)
             record_working_window(tx, id);
         else if (load_player_status(tx, id) != player_status::silent) {
             record_silent_player(tx, app.keys, id);

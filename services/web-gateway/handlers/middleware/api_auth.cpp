@@ -204,7 +204,7 @@ async::task<http::response> authenticate_and_run(gateway& app, http::request& re
             key = co_await find_key_caller(app, request);
         if (!key) {
             if (bearer)
-                log_failed_sign_in(app, request, "api_key", "wrong", *bearer);
+                log_failed_sign_in(app, request, "api_key", sign_in_failure::wrong, *bearer);
             throw unauthorized_error(request.headers.has("Authorization"));
         }
         left = key->quota;
@@ -250,7 +250,7 @@ async::task<std::optional<body_sender>> find_api_sender(
         out.refusal = std::move(response);
     }
     else if (out.name.empty()) {
-        log_failed_sign_in(app, request, "api_key", "wrong", *bearer);
+        log_failed_sign_in(app, request, "api_key", sign_in_failure::wrong, *bearer);
         co_return std::nullopt;
     }
     co_return out;

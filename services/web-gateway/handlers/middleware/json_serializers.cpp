@@ -19,7 +19,7 @@ nlohmann::json json_of(const user& account)
 nlohmann::json json_of(const course& course)
 {
     return {{"course_id", course.id}, {"title", course.title}, {"state", json_of(course.state)},
-        {"source", course.source}, {"stepik_client_id", course.stepik_client_id},
+        {"source", json_of(course.source)}, {"stepik_client_id", course.stepik_client_id},
         {"has_boomstream_key", course.has_boomstream_key},
         {"default_subscription", json_of(course.default_subscription)},
         {"access_until", json_of(course.access_until)},
@@ -44,7 +44,7 @@ nlohmann::json json_of(const media_part& video)
 nlohmann::json json_of(const access_rule& rule)
 {
     nlohmann::json out;
-    out["scope"] = rule.scope;
+    out["scope"] = base::name_of(rule.scope);
     out["scope_id"] = rule.scope_id;
     out["rule"] = to_string(rule.rule);
     if (rule.days)
@@ -56,8 +56,8 @@ nlohmann::json json_of(const governing_rule& rule)
 {
     nlohmann::json out;
     out["rule"] = to_string(rule.rule);
-    out["scope"] = rule.scope;
-    out["scope_id"] = rule.scope == "default" ? nlohmann::json() : nlohmann::json(rule.scope_id);
+    out["scope"] = rule.scope ? base::name_of(*rule.scope) : "default";
+    out["scope_id"] = rule.scope ? nlohmann::json(rule.scope_id) : nlohmann::json();
     if (rule.days)
         out["days"] = *rule.days;
     return out;
@@ -65,8 +65,7 @@ nlohmann::json json_of(const governing_rule& rule)
 
 nlohmann::json json_of(const subscription_use& usage)
 {
-    return {{"subscription_code", usage.code},
-        {"kind", usage.kind.empty() ? nlohmann::json() : nlohmann::json(usage.kind)},
+    return {{"subscription_code", usage.code}, {"kind", json_of(usage.kind)},
         {"is_default", usage.is_default}, {"lessons", usage.lessons}, {"videos", usage.videos},
         {"exposed_lesson_count", usage.exposed_lesson_count}, {"sentence", usage.sentence}};
 }
@@ -100,8 +99,9 @@ nlohmann::json json_of(const std::optional<provider_health>& health, const cours
 nlohmann::json json_of(const trail_grant& grant)
 {
     return {{"grant_id", base::to_string(grant.id)}, {"subscription_code", grant.subscription_code},
-        {"state", json_of(grant.state)}, {"cause", grant.cause}, {"priority", grant.priority},
-        {"attempts", grant.attempts}, {"provider_reason", json_of(grant.provider_reason)},
+        {"state", json_of(grant.state)}, {"cause", json_of(grant.cause)},
+        {"priority", json_of(grant.priority)}, {"attempts", grant.attempts},
+        {"provider_reason", json_of(grant.provider_reason)},
         {"next_attempt_at", json_of(grant.next_attempt_at)}, {"queued_at", json_of(grant.queued_at)},
         {"requested_at", json_of(grant.requested_at)}, {"confirmed_at", json_of(grant.confirmed_at)},
         {"revoked_at", json_of(grant.revoked_at)}, {"revoked_by", json_of(grant.revoked_by)},

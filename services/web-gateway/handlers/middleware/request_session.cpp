@@ -12,7 +12,7 @@ namespace {
 
 bool matches_token_source(token_source source, const active_session& session)
 {
-    return (session.signed_in_by == "mini_app") == (source == token_source::header);
+    return (session.signed_in_by == sign_in_kind::mini_app) == (source == token_source::header);
 }
 
 } // namespace

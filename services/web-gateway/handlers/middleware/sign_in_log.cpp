@@ -26,8 +26,9 @@ std::string account_fingerprint(const gateway& app, std::string_view account)
 } // namespace
 
 void log_failed_sign_in(const gateway& app, const http::request& request, std::string_view method,
-    std::string_view outcome, std::string_view account, std::string_view detail)
+    sign_in_failure failure, std::string_view account, std::string_view detail)
 {
+    const auto outcome = base::name_of(failure);
     metrics::get_counter("coursegate_sign_ins_total", "Website sign-in attempts, by outcome",
         {{"outcome", std::string(outcome)}, {"method", std::string(method)}})
         .increment();

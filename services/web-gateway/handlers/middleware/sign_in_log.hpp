@@ -4,6 +4,7 @@
 
 #include "handlers/middleware/gateway_context.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/http/server.hpp"
 
 #include <string>
@@ -11,12 +12,14 @@
 
 namespace coursegate::web_gateway {
 
-// Writes one log line and increments one counter. `method`: "password", "code", "link", "google", "api_key",
-// "second_factor" …; `outcome`: "wrong", "must_wait", "refused", "unknown", "not_verified". Both are metric labels, so
-// never pass user input. `account`: the target, such as the email as typed or any other identifier. The line shows its
-// HMAC, which is the same for one account across all methods. `detail` must hold no secret.
+// `half`: the access code was right, and the sign-in goes on by an emailed link.
+BOOST_DEFINE_ENUM_CLASS(sign_in_failure, wrong, must_wait, refused, unknown, not_verified, half)
+
+// Writes one log line and increments one counter. `method` is a metric label, such as "password" or "api_key", so never
+// pass user input. `account`: the target, such as the email as typed or any other identifier. The line shows its HMAC,
+// which is the same for one account across all methods. `detail` must hold no secret.
 void log_failed_sign_in(const gateway& app, const http::request& request, std::string_view method,
-    std::string_view outcome, std::string_view account = {}, std::string_view detail = {});
+    sign_in_failure failure, std::string_view account = {}, std::string_view detail = {});
 
 // Adds the caller ("user/<id>", "admin-token") to all later log lines of the request, including the access
 // log.

@@ -18,7 +18,8 @@ async::task<http::response> serve_with_api_key(
 {
     auto key = co_await find_key_caller(app, request);
     if (!key) {
-        log_failed_sign_in(app, request, "api_key", "wrong", bearer_token(request).value_or(""));
+        log_failed_sign_in(
+            app, request, "api_key", sign_in_failure::wrong, bearer_token(request).value_or(""));
         throw request_error(error_kind::unauthorized, slug::unauthorized, "Invalid or expired API key.");
     }
     left = key->quota;

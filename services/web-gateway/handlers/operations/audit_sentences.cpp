@@ -7,6 +7,7 @@
 #include "storage/accounts/teams.hpp"
 
 #include "coursegate/base/money.hpp"
+#include "coursegate/courses/states.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -252,8 +253,9 @@ private:
             if (member(after_, key).is_boolean() && has_changed(key) && !is_in_label)
                 add(tr_.text(member(after_, key).get<bool>() ? msg("now on") : msg("now off")));
         if (row_.action == "course.change" && has_changed("state"))
-            add(tr_.text(scalar(latest("state")) == "paused" ? msg("the course is paused")
-                                                             : msg("the course is resumed")));
+            add(tr_.text(scalar(latest("state")) == base::name_of(courses::course_state::paused)
+                             ? msg("the course is paused")
+                             : msg("the course is resumed")));
     }
 
     bool has_changed(std::string_view key) const { return member(before_, key) != member(after_, key); }

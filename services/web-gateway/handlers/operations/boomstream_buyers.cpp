@@ -8,6 +8,7 @@
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/work_requests.hpp"
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/site/choice.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
@@ -24,19 +25,16 @@
 namespace coursegate::web_gateway {
 namespace {
 
+using events::buyer_resolution;
+
 constexpr int max_buyers_shown = 200;
 constexpr int max_imported = 500; // by one press of the button
 
 struct buyer_decision
 {
-    std::string action;                // keep, rules, leave
+    buyer_resolution resolution{};
     std::optional<base::uuid> buyer{}; // only this one
 };
-
-std::string validate_buyer_action(const std::string& action)
-{
-    return site::validate_one_of(action, "resolution", {"keep", "rules", "leave"});
-}
 
 struct imported_buyer
 {
@@ -51,7 +49,7 @@ std::vector<imported_buyer> import_or_ignore_buyers(db::transaction& tx, const a
     const student_scope& scope, std::int64_t course_id, const buyer_decision& decision)
 {
     std::vector<imported_buyer> out;
-    if (decision.action == "leave") {
+    if (decision.resolution == buyer_resolution::leave) {
         if (decision.buyer)
             throw invalid("buyer", "Buyers can only be ignored all at once.");
         out.push_back({{}, {}, request_ignore_buyers(tx, by, course_id)});
@@ -63,7 +61,7 @@ std::vector<imported_buyer> import_or_ignore_buyers(db::transaction& tx, const a
             "Buyer not found, or no student has their email address.", "buyer");
     if (decision.buyer && !found.front().can_import())
         throw invalid("buyer", std::string(msg("No lesson in this course uses this subscription.")));
-    const bool keeps = decision.action == "keep";
+    const bool keeps = decision.resolution == buyer_resolution::keep;
     for (const auto& buyer : found)
         if (buyer.can_import() && (!keeps || buyer.are_lessons_known()))
             out.push_back({buyer.id, buyer.user_id,
@@ -188,11 +186,12 @@ async::task<http::response> external_buyers_form(gateway& app, http::request& re
     const auto by_rules = submitted.text_or("by_rules", ""); // one buyer, whatever the resolution says
     const auto choice = by_rules.empty() ? submitted.text("what") : by_rules; // take, leave, or one buyer
     buyer_decision decision;
-    decision.action =
-        choice == "leave" ? choice : validate_buyer_action(submitted.text_or("resolution", "keep"));
+    decision.resolution = choice == "leave" ? buyer_resolution::leave
+                                            : site::validate_choice<buyer_resolution>(
+                                                  submitted.text_or("resolution", "keep"), "resolution");
     submitted.text_or("resolution", "");
     if (!by_rules.empty())
-        decision.action = "rules";
+        decision.resolution = buyer_resolution::rules;
     if (choice != "take" && choice != "leave")
         decision.buyer = validate_uuid(choice, "what");
     const auto by = actor_with_reason(viewer, request, submitted);
@@ -205,8 +204,9 @@ async::task<http::response> external_buyers_form(gateway& app, http::request& re
     });
     co_return http::response::redirect(
         std::string(health_path) +
-        (decision.action == "leave" ? "?done=buyers"
-                                    : "/external-buyers?done=import&course=" + std::to_string(course_id)));
+        (decision.resolution == buyer_resolution::leave
+                ? "?done=buyers"
+                : "/external-buyers?done=import&course=" + std::to_string(course_id)));
 }
 
 async::task<http::response> list_external_buyers_route(gateway& app, api_call& call)
@@ -242,7 +242,7 @@ async::task<http::response> buyer_decision_route(gateway& app, api_call& call)
     const auto course_id = path_id(call.request, "course_id");
     body_reader body(call.request);
     buyer_decision decision;
-    decision.action = validate_buyer_action(body.text("resolution"));
+    decision.resolution = body.choice<buyer_resolution>("resolution");
     decision.buyer = body.optional_text("buyer", validate_uuid);
     call.by.reason = body.reason();
     body.reject_unread_fields();

@@ -6,20 +6,14 @@
 #include "storage/people/student_search_and_timeline.hpp"
 #include "storage/stepik_progress.hpp"
 
-#include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/site/pagination.hpp"
 #include "coursegate/site/request_reader.hpp"
 #include "coursegate/site/validation.hpp"
 
-#include <array>
+#include <algorithm>
 
 namespace coursegate::web_gateway {
 namespace {
-
-constexpr auto grant_cause_names = std::to_array<std::string_view>({"on_pass", "on_review", "always",
-    "on_enrollment", "with_previous", "after_days", "manual", "entitled", "backfill"});
-// The causes that are no rule are a review, an entitlement and earlier progress.
-static_assert(grant_cause_names.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
 
 // Rejects an unknown course or lesson: an empty list would wrongly say that nobody has a grant there.
 void require_course_and_lesson(db::transaction& tx, const staff_rights& rights, const grant_filter& filter)
@@ -59,9 +53,7 @@ async::task<http::response> list_grants_route(gateway& app, api_call& call)
     const auto id_or_email = query.text("user");
     filter.lesson_id = query.id("lesson");
     filter.state = query.choice<grant_state>("state");
-    if (const auto cause = query.text("cause"))
-        filter.cause =
-            site::validate_one_of(*cause, "cause", {grant_cause_names.begin(), grant_cause_names.end()});
+    filter.cause = query.choice<events::grant_cause>("cause");
     filter.provider_reason = query.text("provider_reason");
     filter.from = query.text("from", validate_time);
     filter.to = query.text("to", validate_time);

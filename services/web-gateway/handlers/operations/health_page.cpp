@@ -63,12 +63,11 @@ std::string audit_result_text(const page_translator& tr, const boomstream_audit&
     if (!audit.finished_at)
         return tr.text(audit.started_at ? msg("In progress.") : msg("Queued."));
     std::string out;
-    for (const auto& finding : nlohmann::json::parse(audit.findings))
-        if (finding.value("kind", "") == "unreadable")
-            out += tr.text(msg("Subscription {code} could not be compared. {why}"),
-                       {{"code", finding.value("subscription", "")},
-                           {"why", failure_reason_text(tr, finding.value("detail", ""))}}) +
-                   " ";
+    for (const auto& finding : nlohmann::json::parse(audit.findings)) // only the unreadable subscriptions
+        out += tr.text(msg("Subscription {code} could not be compared. {why}"),
+                   {{"code", finding.value("subscription", "")},
+                       {"why", failure_reason_text(tr, finding.value("detail", ""))}}) +
+               " ";
     if (audit.missing + audit.extra + audit.wrong_expiry_count == 0)
         return out.empty() ? tr.text(msg("Boomstream is in sync.")) : out;
     out += tr.text(msg("Missing in Boomstream: {missing}; unexpected: {extra}; expiring too early: {early}."),
@@ -79,17 +78,17 @@ std::string audit_result_text(const page_translator& tr, const boomstream_audit&
     return out;
 }
 
-std::string_view confirmation_message(const std::string& outcome)
+std::string_view confirmation_message(const std::string& done)
 {
-    if (outcome == "retried")
+    if (done == "retried")
         return msg("Retrying. The result will appear here in a few seconds.");
-    if (outcome == "audit")
+    if (done == "audit")
         return msg("Comparison started. It can take a few minutes.");
-    if (outcome == "devices")
+    if (done == "devices")
         return msg("Increasing the device limit. This takes a few seconds.");
-    if (outcome == "buyers")
+    if (done == "buyers")
         return msg("Request received. The result will appear here in a few seconds.");
-    if (outcome == "writes")
+    if (done == "writes")
         return msg("The change is now in effect.");
     return msg("Messages discarded.");
 }

@@ -91,6 +91,7 @@ constexpr auto grant_cause_labels = std::to_array<labeled_value>({
 });
 // The causes that are no rule are a review, an entitlement and earlier progress.
 static_assert(grant_cause_labels.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
+static_assert(grant_cause_labels.size() == base::enumerators<events::grant_cause>.size());
 
 template <std::size_t N>
 const labeled_value* find_label(const std::array<labeled_value, N>& labels, std::string_view name)
@@ -125,7 +126,8 @@ struct grant_list_params
         add("student", filter.student);
         if (filter.state)
             add("state", std::string(base::name_of(*filter.state)));
-        add("cause", filter.cause);
+        if (filter.cause)
+            add("cause", std::string(base::name_of(*filter.cause)));
         add("day", day);
         return out;
     }
@@ -140,9 +142,11 @@ grant_list_params parse_grant_list_params(const http::request& request, const vi
     out.filter.lesson_id = query.id("lesson");
     out.filter.student = query.text("student");
     out.filter.state = query.choice<grant_state>("state");
-    out.filter.cause = query.text("cause");
-    if (out.filter.cause && find_label(grant_cause_labels, *out.filter.cause) == nullptr)
-        throw invalid("cause", "Invalid grant cause.");
+    if (const auto cause = query.text("cause")) {
+        out.filter.cause = base::find_enum<events::grant_cause>(*cause);
+        if (!out.filter.cause)
+            throw invalid("cause", "Invalid grant cause.");
+    }
     out.day = query.text("day");
     if (out.day) {
         const auto day = parse_day_range(*out.day, reader_of(viewer));
@@ -207,8 +211,9 @@ private:
                 : std::string();
         if (grant.state == grant_state::confirmed && grant.is_video_broken)
             out.update({{"state", "bad"}, {"state_label", text(msg("Cannot watch"))}});
-        const auto* cause = find_label(grant_cause_labels, grant.cause);
-        out["cause"] = cause != nullptr ? text(cause->text) : grant.cause;
+        const auto* cause =
+            grant.cause ? find_label(grant_cause_labels, base::name_of(*grant.cause)) : nullptr;
+        out["cause"] = cause != nullptr ? text(cause->text) : std::string();
         out["in_detail"] = shows_stages_;
         // Stepik gives no time for a pass. We only know that the previous read did not have it.
         out["to_seen"] = elapsed_text(grant.earliest_passed_at, grant.seen_at);
@@ -216,12 +221,12 @@ private:
         out["to_asked"] = elapsed_text(known, grant.requested_at);
         out["to_confirmed"] =
             elapsed_text(grant.requested_at ? grant.requested_at : known, grant.confirmed_at);
+        const bool is_fresh = grant.priority == events::call_priority::fresh;
         // A reopened lesson gets no new notification, so an earlier notified_at belongs to the first opening.
-        const bool is_notified = grant.priority == "fresh" && grant.notified_at >= grant.confirmed_at;
+        const bool is_notified = is_fresh && grant.notified_at >= grant.confirmed_at;
         out["to_notified"] =
             is_notified ? elapsed_text(grant.confirmed_at, grant.notified_at) : std::string();
-        out["in_all"] = grant.priority == "fresh" ? elapsed_text(grant.earliest_passed_at, grant.confirmed_at)
-                                                  : std::string();
+        out["in_all"] = is_fresh ? elapsed_text(grant.earliest_passed_at, grant.confirmed_at) : std::string();
         return out;
     }
 
@@ -402,7 +407,8 @@ async::task<http::response> live_grants_page(gateway& app, http::request& reques
     data["courses"] = course_filter_options(found.courses, params.filter.course_id);
     data["states"] = filter_options(
         builder, grant_state_labels, params.filter.state ? base::name_of(*params.filter.state) : "");
-    data["causes"] = filter_options(builder, grant_cause_labels, params.filter.cause.value_or(""));
+    data["causes"] = filter_options(
+        builder, grant_cause_labels, params.filter.cause ? base::name_of(*params.filter.cause) : "");
     data["student_asked"] = params.filter.student.value_or("");
     data["lesson_asked"] = params.filter.lesson_id ? std::to_string(*params.filter.lesson_id) : std::string();
     data["day_asked"] = params.day.value_or("");

@@ -120,18 +120,18 @@ nlohmann::json revenue_figure_json(
     return {{"total", "0"}, {"path", ""}};
 }
 
+constexpr std::pair<std::string_view, std::string_view> icons_by_kind[] = {{"problem", "warning"},
+    {"questions", "chat"}, {"away", "people"}, {"former", "people"}, {"no_account", "people"},
+    {"team_applicants", "people"}};
+
 std::string_view icon_of(const agenda_line& line)
 {
     if (line.is_news)
         return "check";
-    if (line.kind == "problem")
-        return "warning";
-    if (line.kind == "questions")
-        return "chat";
-    return line.kind.starts_with("stuck") || line.kind == "away" || line.kind == "former" ||
-                   line.kind == "no_account" || line.kind == "team_applicants"
-               ? "people"
-               : "clock";
+    for (const auto& [kind, icon] : icons_by_kind)
+        if (kind == line.kind)
+            return icon;
+    return line.kind.starts_with("stuck") ? "people" : "clock";
 }
 
 // Splits the sentence around the name that it links.

@@ -60,11 +60,8 @@ async::task<http::response> handle_lesson_request(gateway& app, api_call& call, 
     });
 }
 
-void describe_grant_request(db::transaction& tx, const work_request& request, nlohmann::json& out)
+void describe_progress(const std::optional<request_progress>& found, nlohmann::json& out)
 {
-    const bool is_about_buyer = request.kind == "devices" || request.kind == "takeover";
-    const auto found = is_about_buyer ? find_buyer_request(tx, request.request_id)
-                                      : find_grant_request(tx, request.request_id);
     const auto progress = found.value_or(request_progress{});
     out["state"] = json_of(progress.state);
     out["detail"] = json_of(progress.detail);
@@ -212,12 +209,23 @@ async::task<http::response> get_request_route(gateway& app, api_call& call)
             throw request_error(
                 error_kind::not_found, slug::request_not_found, "Request not found.", "request_id");
         auto result = json_of(*work);
-        if (work->kind == "sync")
+        switch (work->kind) {
+        case work_request_kind::grant:
+        case work_request_kind::revoke:
+        case work_request_kind::reset:
+            describe_progress(find_grant_request(tx, id), result);
+            break;
+        case work_request_kind::devices:
+        case work_request_kind::takeover:
+            describe_progress(find_buyer_request(tx, id), result);
+            break;
+        case work_request_kind::sync:
             describe_sync(tx, *work, result);
-        else if (work->kind == "audit")
+            break;
+        case work_request_kind::audit:
             describe_audit(tx, *work, result);
-        else
-            describe_grant_request(tx, *work, result);
+            break;
+        }
         return result;
     });
     co_return http::response::json(200, out);

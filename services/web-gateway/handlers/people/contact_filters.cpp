@@ -55,7 +55,7 @@ nlohmann::json filter_option_groups(const texts::localizer& tr, std::vector<site
     });
     auto out = nlohmann::json::array();
     for (const auto& choice : choices) {
-        if (choice.term.kind == "contacts")
+        if (choice.term.kind == "contacts") // open set
             continue;
         const auto label = choice.title.empty() ? tr.text(msg("General"))
                                                 : site::describe_audience_part(tr, {choice.term, "…"});

@@ -25,10 +25,10 @@ mail::queued_email build_invitation_email(const gateway& app, const due_invitati
         return app.pages.text(invitation.language, msgid, args);
     };
     mail::queued_email out;
-    out.kind = invitation_email_kind;
+    out.kind = base::name_of(account_email_kind::invitation);
     out.to = invitation.email;
     out.mailbox = input::normalize_mailbox(invitation.email);
-    out.source = invitation_email_kind;
+    out.source = out.kind;
     out.subject = text(invitation.host.empty() ? msg("You are invited to “{course}”")
                                                : msg("{host} invited you to “{course}”"));
     out.language = invitation.language;

@@ -8,6 +8,7 @@
 #include "storage/accounts/users.hpp"
 #include "storage/people/student_search_and_timeline.hpp"
 
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/page_translator.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -46,25 +47,31 @@ base::uuid authorize_merge(
     return source;
 }
 
-std::string_view field_label(const std::string& field)
+// Names of providers are the same in every language.
+std::string merge_field_label(const page_translator& tr, merge_field field)
 {
-    if (field == "email")
-        return msg("Email");
-    if (field == "phone")
-        return msg("Phone");
-    if (field == "password")
-        return msg("Password");
-    return field == "stepik" ? "Stepik" : field == "telegram" ? "Telegram" : "Google";
+    switch (field) {
+    case merge_field::email:
+        return tr.text(msg("Email"));
+    case merge_field::phone:
+        return tr.text(msg("Phone"));
+    case merge_field::password:
+        return tr.text(msg("Password"));
+    case merge_field::stepik:
+        return "Stepik";
+    case merge_field::telegram:
+        return "Telegram";
+    case merge_field::google:
+        break;
+    }
+    return "Google";
 }
 
-// Names of providers are the same in every language.
-std::string format_field_list(const page_translator& tr, const std::vector<std::string>& fields)
+std::string format_field_list(const page_translator& tr, const std::vector<merge_field>& fields)
 {
     std::string out;
-    for (const auto& b : fields) {
-        const bool is_name = b == "stepik" || b == "telegram" || b == "google";
-        out += (out.empty() ? "" : ", ") + (is_name ? std::string(field_label(b)) : tr.text(field_label(b)));
-    }
+    for (const auto field : fields)
+        out += (out.empty() ? "" : ", ") + merge_field_label(tr, field);
     return out;
 }
 
@@ -178,8 +185,8 @@ async::task<http::response> merge_route(gateway& app, api_call& call)
         out["user_id"] = base::to_string(id);
         out["from"] = base::to_string(source);
         out["dry_run"] = is_dry;
-        out["merged_fields"] = plan.merged_fields;
-        out["dropped_fields"] = plan.dropped_fields;
+        out["merged_fields"] = site::json_of(plan.merged_fields);
+        out["dropped_fields"] = site::json_of(plan.dropped_fields);
         out["lessons_unlocked"] = plan.lessons_unlocked;
         out["lessons_locked"] = plan.lessons_locked;
         out["sessions_ended"] = plan.sessions;

@@ -517,8 +517,8 @@ async::task<http::response> import_rows_route(gateway& app, api_call& call)
         out["outcome"] = site::json_of(row.outcome);
         out["updated_fields"] = row.fills;
         out["stepik_link_status"] = site::json_of(row.link_status);
-        if (!row.access_effect.empty())
-            out["access_effect"] = row.access_effect;
+        if (row.access_effect)
+            out["access_effect"] = site::json_of(row.access_effect);
         if (!row.identities.empty())
             out["identities"] = row.identities;
         if (row.error) {

@@ -179,7 +179,7 @@ void load_audience_page(db::transaction& tx, const student_scope& scope,
         out.count = site::count_audience(tx, out.audience);
     if (!page.search.empty())
         out.count.reset();
-    if (filter.terms.size() == 1 && out.audience.parts.front().term.kind == "stopped_at")
+    if (filter.terms.size() == 1 && out.audience.parts.front().term.kind == "stopped_at") // open set
         out.without_account = count_stopped_without_account(
             tx, out.audience.courses(), std::stoll(filter.terms.front().subject));
     out.people = params.order ? list_sorted_students(tx, scope, courses, page, *params.order, params.skipped)

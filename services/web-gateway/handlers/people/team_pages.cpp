@@ -114,20 +114,29 @@ std::int64_t require_managed_course(const http::request& request, const visitor&
     return id;
 }
 
-http::response redirect_to_team(std::int64_t id, const std::string& outcome)
+// The button of a team form. `nothing`: its invitation was no longer open.
+BOOST_DEFINE_ENUM_CLASS(team_action, confirm, withdraw, save, remove, nothing)
+
+http::response redirect_to_team(std::int64_t id, team_action done)
 {
-    return http::response::redirect(path_of_course(id) + "/team?done=" + outcome);
+    return http::response::redirect(path_of_course(id) + "/team?done=" + std::string(base::name_of(done)));
 }
 
-std::string_view team_action_message(const std::string& outcome)
+std::string_view team_action_message(const std::string& done)
 {
-    if (outcome == "confirm")
+    switch (base::find_enum<team_action>(done).value_or(team_action::save)) {
+    case team_action::confirm:
         return msg("Team member added.");
-    if (outcome == "withdraw")
+    case team_action::withdraw:
         return msg("Invitation revoked.");
-    if (outcome == "remove")
+    case team_action::remove:
         return msg("Team member removed.");
-    return outcome == "nothing" ? msg("This invitation is no longer valid.") : msg("Saved.");
+    case team_action::nothing:
+        return msg("This invitation is no longer valid.");
+    case team_action::save:
+        break;
+    }
+    return msg("Saved.");
 }
 
 } // namespace
@@ -192,21 +201,24 @@ async::task<http::response> review_team_invitation_form(
     const auto id = require_managed_course(request, viewer);
     const auto invitation_id = path_uuid(request, "id");
     auto f = submitted_form(request);
-    const auto action = f.text("what");
+    const auto button = f.text("what");
     f.reject_unread_fields();
-    if (site::validate_one_of(action, "what", {"confirm", "withdraw"}) == "confirm")
+    const auto action = site::validate_choice_among<team_action>(
+        button, "what", {team_action::confirm, team_action::withdraw});
+    if (action == team_action::confirm)
         require_fresh_sign_in(viewer);
     const auto by = viewer.as_actor(request);
     bool was_open = false;
     auto body = [&](db::transaction& tx) {
-        was_open = action == "confirm" ? confirm_team_invitation(tx, by, viewer.user_id, id, invitation_id)
-                                       : revoke_team_invitation(tx, by, id, invitation_id);
+        was_open = action == team_action::confirm
+                       ? confirm_team_invitation(tx, by, viewer.user_id, id, invitation_id)
+                       : revoke_team_invitation(tx, by, id, invitation_id);
     };
     team_feedback feedback;
     feedback.error = co_await catch_form_error_text(app.pages, viewer, app.db.transact(body));
     if (!feedback.error.empty())
         co_return co_await render_team_page(app, viewer, id, feedback);
-    co_return redirect_to_team(id, was_open ? action : "nothing");
+    co_return redirect_to_team(id, was_open ? action : team_action::nothing);
 }
 
 // One transaction. Sending the form again changes nothing.
@@ -215,14 +227,16 @@ async::task<http::response> team_member_form(gateway& app, http::request& reques
     const auto id = require_managed_course(request, viewer);
     const auto user_id = path_uuid(request, "id");
     auto submitted = submitted_form(request);
-    const auto action = submitted.text("what");
+    const auto button = submitted.text("what");
     const auto names = submitted.checked_boxes("right-");
     submitted.reject_unread_fields();
-    if (site::validate_one_of(action, "what", {"save", "remove"}) == "save")
+    const auto action =
+        site::validate_choice_among<team_action>(button, "what", {team_action::save, team_action::remove});
+    if (action == team_action::save)
         require_fresh_sign_in(viewer);
     const auto by = viewer.as_actor(request);
     auto body = [&](db::transaction& tx) {
-        if (action == "save")
+        if (action == team_action::save)
             set_member_permissions(
                 tx, by, viewer.user_id, id, user_id, parse_permissions(names), non_member_policy::reject);
         else

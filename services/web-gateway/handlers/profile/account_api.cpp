@@ -77,7 +77,8 @@ nlohmann::json key_json(const listed_api_key& key)
 
 nlohmann::json session_json(const listed_session& session)
 {
-    return {{"session_id", base::to_string(session.session_id)}, {"signed_in_by", session.signed_in_by},
+    return {{"session_id", base::to_string(session.session_id)},
+        {"signed_in_by", base::name_of(session.signed_in_by)},
         {"created_at", base::to_iso8601(session.created_at)},
         {"last_seen_at", base::to_iso8601(session.last_seen_at)},
         {"expires_at", base::to_iso8601(session.expires_at)}, {"device", session.user_agent},

@@ -75,11 +75,12 @@ std::optional<std::chrono::seconds> queue_verification_email(db::transaction& tx
     record_sign_in_failure(tx, mailbox);
     const bool is_own = base::to_lower(email) == base::to_lower(viewer.email);
     if (!is_email_available(tx, email, viewer.user_id) && !is_own && state.user_id)
-        queue_account_email(tx, app.keys, *state.user_id, "email_taken", {}, {}, {}, mailbox.source);
+        queue_account_email(
+            tx, app.keys, *state.user_id, account_email_kind::email_taken, {}, {}, {}, mailbox.source);
     else {
         save_email_link(tx, viewer.user_id, email, base::sha256(token));
-        queue_account_email(
-            tx, app.keys, viewer.user_id, "email_link", base::secret(token), email, {}, mailbox.source);
+        queue_account_email(tx, app.keys, viewer.user_id, account_email_kind::email_link, base::secret(token),
+            email, {}, mailbox.source);
     }
     return std::nullopt;
 }
@@ -92,13 +93,13 @@ bool confirm_email(
     if (!email)
         return false;
     ownership_proof proof;
-    proof.method = email_method;
+    proof.method = proof_method::email_code;
     proof.emails = {*email};
     proof.changes_email = *email != viewer.email;
     proof.session_id = viewer.session_id;
     // An old address that cannot sign in may be an author's, so it is not notified of the new one.
     if (proof.changes_email && find_email_recipient(tx, viewer.email, viewer.user_id).can_sign_in)
-        queue_account_email(tx, app.keys, viewer.user_id, "email_changed");
+        queue_account_email(tx, app.keys, viewer.user_id, account_email_kind::email_changed);
     apply_ownership_proof(tx, by, viewer.user_id, proof);
     return true;
 }
@@ -161,7 +162,7 @@ async::task<http::response> change_email_form(gateway& app, http::request& reque
     // use up the quota of sign-in emails.
     const auto asker = attempt_keys{app.keys.hmac("confirmation_email_by",
         current.is_verified ? input::normalize_mailbox(viewer.email) : base::to_string(viewer.user_id))};
-    const auto mailbox = email_request_keys(app, request, email, "confirmation_email");
+    const auto mailbox = email_request_keys(app, request, email, attempt_purpose::confirmation_email);
     const auto token = generate_token();
     auto attempt = co_await begin_throttled_attempt(app, request, mailbox, attempt_kind::email);
     auto wait = attempt.wait;

@@ -80,7 +80,7 @@ struct password_state
 
 async::task<http::response> change_password_page(gateway& app, http::request& request, const visitor& viewer)
 {
-    if (!is_sign_in_method_enabled(app, "password"))
+    if (!is_sign_in_method_enabled(app, sign_in_option::password))
         co_return app.pages.error_page(404, reader_of(viewer));
     if (!app.passwords.can_send_email_to(
             viewer.email)) // ask now, not after the person has typed a new password
@@ -99,7 +99,7 @@ async::task<http::response> change_password_page(gateway& app, http::request& re
 // and the response, the new password is set and the person signs in with it.
 async::task<http::response> change_password_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    if (!is_sign_in_method_enabled(app, "password"))
+    if (!is_sign_in_method_enabled(app, sign_in_option::password))
         co_return app.pages.error_page(404, reader_of(viewer));
     if (app.passwords.can_send_email_to(viewer.email) || is_placeholder_email(viewer.email))
         co_return app.pages.error_page(403, reader_of(viewer));
@@ -111,7 +111,8 @@ async::task<http::response> change_password_form(gateway& app, http::request& re
     const std::vector<std::string> about{viewer.email, viewer.first_name, viewer.last_name};
     if (const auto error = validate_new_password(params.password, params.confirmation, about); !error.empty())
         co_return co_await complain(error);
-    const auto keys = attempt_keys_of(app, request, base::to_string(viewer.user_id), "own_password");
+    const auto keys =
+        attempt_keys_of(app, request, base::to_string(viewer.user_id), attempt_purpose::own_password);
     password_state now;
     co_await app.db.transact([&](db::transaction& tx) {
         now.hash = password_hash_of(tx, viewer.user_id).value_or("");
@@ -126,19 +127,19 @@ async::task<http::response> change_password_form(gateway& app, http::request& re
             app.passwords, params.current, now.hash, base::to_string(viewer.user_id));
         if (!fits) {
             co_await app.db.transact([&](db::transaction& tx) { record_sign_in_failure(tx, keys); });
-            log_failed_sign_in(app, request, "password", "wrong", viewer.email);
+            log_failed_sign_in(app, request, "password", sign_in_failure::wrong, viewer.email);
             co_return co_await complain(msg("Your current password is incorrect."));
         }
     }
     const base::secret password(params.password);
     const auto hash = co_await hash_password(app.passwords, password, base::to_string(viewer.user_id));
     const auto token = generate_token();
-    auto session = prepare_session(request, token, "password");
+    auto session = prepare_session(request, token, sign_in_kind::password);
     session.user_id = viewer.user_id;
     session.second_factor_verified_at = viewer.auth.second_factor_verified_at;
     const auto by = viewer.as_actor(request);
     ownership_proof alone;
-    alone.method = password_method;
+    alone.method = proof_method::password;
     alone.session_id = viewer.session_id;
     co_await app.db.transact([&](db::transaction& tx) {
         apply_ownership_proof(tx, by, viewer.user_id, alone);
@@ -153,13 +154,13 @@ async::task<http::response> change_password_form(gateway& app, http::request& re
 async::task<http::response> email_password_link_form(
     gateway& app, http::request& request, const visitor& viewer)
 {
-    if (!is_sign_in_method_enabled(app, "password"))
+    if (!is_sign_in_method_enabled(app, sign_in_option::password))
         co_return app.pages.error_page(404, reader_of(viewer));
     if (!app.passwords.can_send_email_to(viewer.email))
         co_return app.pages.error_page(404, reader_of(viewer));
     auto f = submitted_form(request);
     f.reject_unread_fields();
-    const auto keys = email_request_keys(app, request, viewer.email, "password_email");
+    const auto keys = email_request_keys(app, request, viewer.email, attempt_purpose::password_email);
     const auto token = generate_token();
     bool opens = false;
     const auto wait = co_await app.db.transact([&](db::transaction& tx) {
@@ -180,14 +181,14 @@ async::task<http::response> email_password_link_form(
 // A crash before COMMIT keeps the password. After COMMIT, sending the form again finds no password.
 async::task<http::response> remove_password_form(gateway& app, http::request& request, const visitor& viewer)
 {
-    if (!is_sign_in_method_enabled(app, "password"))
+    if (!is_sign_in_method_enabled(app, sign_in_option::password))
         co_return app.pages.error_page(404, reader_of(viewer));
     require_fresh_sign_in(viewer);
     auto f = submitted_form(request);
     f.reject_unread_fields();
     const auto by = viewer.as_actor(request);
     const enabled_sign_in_methods enabled{
-        enabled_providers(app), false, is_sign_in_method_enabled(app, "email")};
+        enabled_providers(app), false, is_sign_in_method_enabled(app, sign_in_option::email)};
     const auto done = co_await app.db.transact([&](db::transaction& tx) {
         const auto others = [&] { return has_passwordless_method(tx, viewer.user_id, enabled); };
         return remove_password(tx, by, viewer.user_id, others);

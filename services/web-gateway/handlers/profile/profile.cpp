@@ -29,18 +29,25 @@
 namespace coursegate::web_gateway {
 namespace {
 
-std::string_view sign_in_method_label(const std::string& signed_in_by)
+std::string_view sign_in_method_label(sign_in_kind signed_in_by)
 {
-    if (signed_in_by == "code")
+    switch (signed_in_by) {
+    case sign_in_kind::code:
         return msg("Signed in with email and access code");
-    if (signed_in_by == "password")
+    case sign_in_kind::password:
         return msg("Signed in with email and password");
-    if (signed_in_by == "google")
+    case sign_in_kind::google:
         return msg("Signed in with Google");
-    if (signed_in_by == "stepik")
+    case sign_in_kind::stepik:
         return msg("Signed in with Stepik");
-    if (signed_in_by.ends_with("_link"))
+    case sign_in_kind::bot_link:
+    case sign_in_kind::mail_link:
+    case sign_in_kind::staff_link:
         return msg("Signed in with a one-time link");
+    case sign_in_kind::telegram:
+    case sign_in_kind::mini_app:
+        break;
+    }
     return msg("Signed in with Telegram");
 }
 
@@ -145,7 +152,7 @@ async::task<nlohmann::json> load_profile_page_data(
     });
     const page_translator tr(app.pages, viewer);
     auto data = profile_json(app, viewer, tr, found);
-    data["no_password"] = !is_sign_in_method_enabled(app, "password");
+    data["no_password"] = !is_sign_in_method_enabled(app, sign_in_option::password);
     data["wrong"] = data["saved"] = nlohmann::json::object();
     if (!last.error.empty())
         data["wrong"][last.field] = tr.text(last.error);

@@ -131,7 +131,7 @@ async::task<http::response> self_merge_form(gateway& app, http::request& request
     submitted.reject_unread_fields();
     const auto other = read_other_account(app, request, viewer);
     const auto token = generate_token();
-    auto session = prepare_session(request, token, viewer.auth.signed_in_by);
+    auto session = prepare_session(request, token, viewer.auth.signed_in_by.value());
     auto by = viewer.as_actor(request);
     by.reason = msg("The owner has signed in to both accounts.");
     const bool is_done = co_await app.db.transact([&](db::transaction& tx) {

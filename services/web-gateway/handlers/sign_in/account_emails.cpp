@@ -22,54 +22,60 @@ struct email_template
     std::string_view button = msg("Sign in");
 };
 
-email_template email_template_for(std::string_view kind)
+email_template email_template_for(account_email_kind kind)
 {
     constexpr auto works_once =
         msg("This link can be used once and expires in one hour. If you did not request it, you can "
             "ignore this email.");
-    if (kind == "password_link")
+    switch (kind) {
+    case account_email_kind::password_link:
         return {msg("Set your password"),
             msg("We received a request to set a password for this email address. Set it here:"), works_once,
             "/login/password/set?token=", msg("Set password")};
-    if (kind == "sign_in_link")
+    case account_email_kind::sign_in_link:
         return {msg("Your sign-in link"),
             msg("Here is the sign-in link you requested. It can be used once and expires in one hour:"),
             msg("If you did not request this link, you can safely ignore this email."), "/login/link?token="};
-    if (kind == "restore_access")
+    case account_email_kind::restore_access:
         return {msg("A sign-in link was created for your account"),
             msg("Your course team created a one-time sign-in link for your account, valid for 24 hours. If "
                 "you requested it, no action is needed."),
             msg("If you did not, sign out of all devices in your profile and contact the course team."),
             "/profile", msg("Open profile")};
-    if (kind == "email_link")
+    case account_email_kind::email_link:
         return {msg("Verify your email"),
             msg("We received a request to add this email address to an account. To verify it, open this "
                 "link in the browser where you are signed in:"),
             works_once, "/profile/email/confirm?token=", msg("Verify email")};
-    if (kind == "email_taken")
+    case account_email_kind::email_taken:
         return {msg("Your email address was entered for another account"),
             msg("We received a request to add this email address to another account. It already belongs to "
                 "your account, so nothing has changed."),
             msg("Sign in to your existing account:"), "/login"};
-    if (kind == "email_unconfirmed")
+    case account_email_kind::email_unconfirmed:
         return {msg("You cannot sign in with this email address yet"),
             msg("We received a request to sign in with this email address. Course staff added it to an "
                 "account, but it must be verified before you can use it to sign in."),
             msg("Sign in with Stepik, Telegram, Google, or your access code, then verify the address in "
                 "your profile:"),
             "/login"};
-    if (kind == "email_changed")
+    case account_email_kind::email_changed:
         return {msg("Your email address was changed"),
             msg("Your account email is now {email}. Use it to sign in. We will send future emails there."),
             msg("If this was not you, sign in with the new address or a linked account and change it back "
                 "immediately:"),
             "/login"};
-    if (kind == "telegram_code")
+    case account_email_kind::telegram_code:
         return {msg("Your Telegram verification code"),
             msg("We received a request to link Telegram to your account. Send this code to the bot:"),
             msg("The code can be used once and expires in 10 minutes. Do not share it: anyone who has it "
                 "can sign in as you. If you did not request it, ignore this email."),
             ""};
+    case account_email_kind::email_sign_in: // these two have no template
+    case account_email_kind::invitation:
+    case account_email_kind::ways_in_changed:
+        break;
+    }
     return {msg("Your sign-in methods have changed"),
         msg("The sign-in methods for your account have changed:"),
         msg("If this was you, no action is needed. If not, sign in and remove anything you do not "
@@ -103,16 +109,17 @@ mail::email_message render_sign_in_email(
 mail::email_message render_account_email(
     const gateway& app, const mail::queued_email& queued, const std::string& secret, const std::string& email)
 {
-    if (queued.kind == sign_in_email_kind)
+    const auto kind = base::find_enum<account_email_kind>(queued.kind); // a newer gateway may have queued it
+    if (kind == account_email_kind::email_sign_in)
         return render_sign_in_email(app, queued, secret);
-    if (queued.kind == invitation_email_kind)
+    if (kind == account_email_kind::invitation)
         return mail::to_email_message(queued);
-    const auto content = email_template_for(queued.kind);
+    const auto content = email_template_for(kind.value_or(account_email_kind::ways_in_changed));
     const auto text = [&](std::string_view msgid) {
         return app.pages.text(queued.language, msgid, {{"email", email}});
     };
     std::string changes;
-    if (queued.kind == security_alert_email_kind) {
+    if (kind == account_email_kind::ways_in_changed) {
         changes = "\n";
         for (const auto& change : parse_security_changes(secret))
             changes += "\n- " + translate_error(app.pages, queued.language, change);

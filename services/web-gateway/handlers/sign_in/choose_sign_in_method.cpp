@@ -60,7 +60,8 @@ async::task<http::response> permanent_method_page(gateway& app, http::request& r
         data["methods"].push_back(std::move(item));
     }
     data["by_bot"] = has_bot(app) && !enabled_providers(app).contains(identity_provider::telegram);
-    data["by_password"] = is_sign_in_method_enabled(app, "password") && !is_placeholder_email(viewer.email);
+    data["by_password"] =
+        is_sign_in_method_enabled(app, sign_in_option::password) && !is_placeholder_email(viewer.email);
     co_return app.pages.render("choose_sign_in_method", data, reader_of(viewer));
 }
 

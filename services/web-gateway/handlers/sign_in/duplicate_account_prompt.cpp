@@ -24,9 +24,9 @@ std::optional<std::string> last_sign_in_method(const http::request& request)
 
 } // namespace
 
-void set_last_method_cookie(http::response& response, std::string_view signed_in_by)
+void set_last_method_cookie(http::response& response, sign_in_kind signed_in_by)
 {
-    const std::string_view method = is_telegram_sign_in(signed_in_by) ? "telegram" : signed_in_by;
+    const auto method = sign_in_method_name(signed_in_by);
     response.headers.add("Set-Cookie", format_set_cookie(last_method_cookie, method, last_method_ttl));
 }
 
@@ -60,10 +60,10 @@ nlohmann::json last_method_json(const gateway& app, const http::request& request
     if (const auto w = parse_provider(last); w && enabled_providers(app).contains(*w))
         offer(msg("You last signed in with {method} on this browser."), msg("Sign in with {method}"),
             provider_sign_in_path(*w, next), title_of(*w));
-    else if (last == "password" && is_sign_in_method_enabled(app, "password"))
+    else if (last == "password" && is_sign_in_method_enabled(app, sign_in_option::password))
         offer(msg("You last signed in with a password on this browser."), msg("Sign in with password"),
             with_next_param("/login/password", next));
-    else if (last == "mail_link" && is_sign_in_method_enabled(app, "email"))
+    else if (last == "mail_link" && is_sign_in_method_enabled(app, sign_in_option::email))
         offer(msg("You last signed in with email on this browser."), msg("Sign in with email"),
             with_next_param("/login", next));
     return out;

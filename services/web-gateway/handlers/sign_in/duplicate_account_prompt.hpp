@@ -14,8 +14,7 @@
 
 namespace coursegate::web_gateway {
 
-// `signed_in_by`: as in accounts.sessions.
-void set_last_method_cookie(http::response& response, std::string_view signed_in_by);
+void set_last_method_cookie(http::response& response, sign_in_kind signed_in_by);
 void clear_last_method_cookie(http::response& response);
 bool is_returning_browser(const http::request& request);
 bool last_method_was_telegram(const http::request& request); // the last time

@@ -10,10 +10,11 @@ async::task<bool> is_email_delayed(gateway& app, const http::request& request)
 {
     if (!app.passwords.mail)
         co_return false;
-    const auto source = email_request_keys(app, request, "", "").source;
+    const auto source = email_request_keys(app, request, "", attempt_purpose::email_letter).source;
     // Only sign-in codes are queued for every address. A count of other kinds would reveal accounts.
+    const std::string kind(base::name_of(account_email_kind::email_sign_in));
     co_return co_await app.db.transact([&](db::transaction& tx) {
-        return mail::may_be_delayed(tx, source, sign_in_email_kind, app.passwords.mail->daily_budget);
+        return mail::may_be_delayed(tx, source, kind, app.passwords.mail->daily_budget);
     });
 }
 

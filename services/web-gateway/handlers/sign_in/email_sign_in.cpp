@@ -123,7 +123,7 @@ async::task<http::response> request_email_code(
     pending.sign_in_id = base::new_uuid();
     pending.email = normalized_email_or_empty(submitted.email);
     pending.next = submitted.next.empty() ? std::string() : safe_redirect_path(submitted.next);
-    const auto keys = email_request_keys(app, request, submitted.email, "email_letter");
+    const auto keys = email_request_keys(app, request, submitted.email, attempt_purpose::email_letter);
     auto attempt = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
     auto wait = attempt.wait;
     if (!wait) {
@@ -134,7 +134,7 @@ async::task<http::response> request_email_code(
     if (!wait)
         co_return uncached_redirect(
             with_next_param("/login/email?id=" + base::to_string(pending.sign_in_id), pending.next));
-    log_failed_sign_in(app, request, "email", "must_wait", submitted.email);
+    log_failed_sign_in(app, request, "email", sign_in_failure::must_wait, submitted.email);
     const auto error = too_many_attempts_message(app, request, *wait) + " " +
                        translate_for_request(app, request, too_many_emails_text);
     auto page =
@@ -165,8 +165,9 @@ bool complete_email_sign_in(db::transaction& tx, const gateway& app, const http:
     visitor viewer;
     viewer.user_id = find_or_create_by_email(
         tx, app.keys, viewer.as_actor(request), pending.email, found, reader_of(request).language);
-    auto session = prepare_session(
-        request, derive_session_token(app, request, derive_link_token(app, pending.sign_in_id)), "mail_link");
+    auto session = prepare_session(request,
+        derive_session_token(app, request, derive_link_token(app, pending.sign_in_id)),
+        sign_in_kind::mail_link);
     session.user_id = viewer.user_id;
     start_session(tx, viewer.as_actor(request), session);
     if (!has_asked)
@@ -180,10 +181,10 @@ async::task<http::response> redirect_after_verification(
     const auto token = derive_link_token(app, pending.sign_in_id);
     if (!is_signed_in)
         co_return uncached_redirect("/login/email/link?token=" + token);
-    count_sign_in("signed_in");
+    count_sign_in();
     const auto session_token = derive_session_token(app, request, token);
     const auto first = co_await landing_path(app, session_token, pending.next);
-    auto out = signed_in_response(session_token, first, "mail_link");
+    auto out = signed_in_response(session_token, first, sign_in_kind::mail_link);
     trust_browser(app, pending.email, out);
     co_return out;
 }
@@ -227,7 +228,7 @@ async::task<http::response> handle_expired_code(
         const bool is_signed_in = co_await is_session_active(app, token);
         if (is_signed_in) {
             const auto first = co_await landing_path(app, token, submitted.next);
-            co_return signed_in_response(token, first, "mail_link");
+            co_return signed_in_response(token, first, sign_in_kind::mail_link);
         }
     }
     co_return uncached_redirect(with_next_param("/login", submitted.next));
@@ -267,7 +268,7 @@ async::task<http::response> verify_submitted_code(
     const auto still_open = co_await find_pending_sign_in(app, request, submitted.id);
     if (!still_open) // the button was pressed twice
         co_return co_await handle_expired_code(app, request, submitted);
-    log_failed_sign_in(app, request, "email", "wrong", pending->email);
+    log_failed_sign_in(app, request, "email", sign_in_failure::wrong, pending->email);
     co_return co_await render_code_page(
         app, request, *pending, result.may_try_again ? wrong_email_code_text : code_expired_text, 422);
 }
@@ -283,7 +284,7 @@ async::task<http::response> handle_expired_link(
     const auto here = co_await find_viewer(app, request);
     if (here)
         co_return uncached_redirect(safe_redirect_path(next));
-    log_failed_sign_in(app, request, "email", "refused");
+    log_failed_sign_in(app, request, "email", sign_in_failure::refused);
     co_return sign_in_error_page(app, request, 404, email_link_expired_text, "", next);
 }
 
@@ -340,7 +341,7 @@ async::task<http::response> redeem_email_link(
     const bool was_signed_in = co_await is_session_active(app, session_token);
     if (was_signed_in) {
         const auto first = co_await landing_path(app, session_token, next);
-        co_return signed_in_response(session_token, first, "mail_link");
+        co_return signed_in_response(session_token, first, sign_in_kind::mail_link);
     }
     co_return co_await handle_expired_link(app, request, submitted.token);
 }
@@ -349,7 +350,7 @@ using email_step = async::task<http::response> (*)(gateway&, http::request&, con
 
 async::task<http::response> run_email_step(gateway& app, http::request& request, email_step step)
 {
-    if (!is_sign_in_method_enabled(app, "email"))
+    if (!is_sign_in_method_enabled(app, sign_in_option::email))
         co_return app.pages.error_page(404, reader_of(request));
     auto submitted = parse_email_form(request);
     if (request.method != "POST") {

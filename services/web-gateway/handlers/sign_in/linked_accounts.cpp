@@ -79,8 +79,9 @@ async::task<http::response> unlink_identity_form(gateway& app, http::request& re
         co_return app.pages.error_page(404, reader_of(viewer));
     require_fresh_sign_in(viewer);
     const auto by = viewer.as_actor(request);
-    const enabled_sign_in_methods enabled{enabled_providers(app), is_sign_in_method_enabled(app, "password"),
-        is_sign_in_method_enabled(app, "email")};
+    const enabled_sign_in_methods enabled{enabled_providers(app),
+        is_sign_in_method_enabled(app, sign_in_option::password),
+        is_sign_in_method_enabled(app, sign_in_option::email)};
     const auto done = co_await app.db.transact([&](db::transaction& tx) {
         return unlink_identity(tx, by, viewer.user_id, *provider, enabled, viewer.session_id);
     });

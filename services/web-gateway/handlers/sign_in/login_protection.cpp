@@ -55,6 +55,11 @@ std::string account_key_for_email(const std::string& email)
     return base::to_lower(known.empty() ? input::normalize_ascii(email) : known);
 }
 
+std::string limit_key(const gateway& app, attempt_purpose purpose, const std::string& account)
+{
+    return app.keys.hmac(std::string(base::name_of(purpose)) + "_account", account);
+}
+
 std::string login_csrf_token(const gateway& app, std::string_view purpose, const std::string& browser)
 {
     return base::to_hex(app.keys.hmac(purpose, browser));
@@ -128,14 +133,15 @@ http::response with_retry_after(std::chrono::seconds wait, http::response page)
 }
 
 attempt_keys attempt_keys_of(
-    const gateway& app, const http::request& request, const std::string& email, const std::string& purpose)
+    const gateway& app, const http::request& request, const std::string& email, attempt_purpose purpose)
 {
     const auto account = account_key_for_email(email);
     const auto number = trusted_browser_id(app, request, account);
     const bool has_proved = number.size() == 1;
     attempt_keys out;
-    out.is_known = has_proved || (purpose == "sign_in" && !number.empty()); // skips the throttle queue
-    out.account = app.keys.hmac(purpose + "_account", has_proved ? account + "\n" + number : account);
+    out.is_known =
+        has_proved || (purpose == attempt_purpose::sign_in && !number.empty()); // skips the throttle queue
+    out.account = limit_key(app, purpose, has_proved ? account + "\n" + number : account);
     return out;
 }
 
@@ -146,13 +152,12 @@ std::string email_limit_key(const std::string& email)
 }
 
 attempt_keys email_request_keys(
-    const gateway& app, const http::request& request, const std::string& email, const std::string& purpose)
+    const gateway& app, const http::request& request, const std::string& email, attempt_purpose purpose)
 {
     const auto number = trusted_browser_id(app, request, account_key_for_email(email));
     attempt_keys out;
     out.is_known = number.size() == 1;
-    out.account =
-        app.keys.hmac(purpose + "_account", email_limit_key(email) + (out.is_known ? "\n" + number : ""));
+    out.account = limit_key(app, purpose, email_limit_key(email) + (out.is_known ? "\n" + number : ""));
     out.source =
         base::to_hex(app.keys.hmac("mail_source", http::networks_of(request.remote_address).back().name));
     return out;
@@ -182,7 +187,7 @@ std::optional<std::pair<base::uuid, attempt_keys>> trusted_browser_attempt_keys(
     const auto user_id = base::parse_uuid(number.substr(0, slash));
     if (slash == number.npos || !user_id.has_value())
         return std::nullopt;
-    return std::pair(*user_id, attempt_keys{app.keys.hmac("sign_in_account", "\n" + number), true});
+    return std::pair(*user_id, attempt_keys{limit_key(app, attempt_purpose::sign_in, "\n" + number), true});
 }
 
 void throttled_attempt::record_failure()

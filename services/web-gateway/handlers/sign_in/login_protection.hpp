@@ -10,6 +10,7 @@
 #include "handlers/middleware/gateway_context.hpp"
 #include "storage/sign_in/sign_in_failures.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/http/server.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -57,10 +58,13 @@ http::response with_retry_after(std::chrono::seconds wait, http::response page);
 // One household or one server has 2^64 IPv6 addresses, so its network counts as one address.
 std::string network_of(const std::string& address);
 
-// The keys for the limits: the target account of an attempt, and whether the browser is known to it. `purpose` separates
-// the kinds of attempts ("sign_in").
+// Each has its own limits. The names are part of the stored keys.
+BOOST_DEFINE_ENUM_CLASS(
+    attempt_purpose, sign_in, own_password, second_factor, email_letter, password_email, confirmation_email)
+
+// The keys for the limits: the target account of an attempt, and whether the browser is known to it.
 attempt_keys attempt_keys_of(
-    const gateway& app, const http::request& request, const std::string& email, const std::string& purpose);
+    const gateway& app, const http::request& request, const std::string& email, attempt_purpose purpose);
 
 // What the hourly limit on requested emails counts. All +tags of a mailbox count together, but apart from the plain
 // address: their links open other accounts, so a flood of them must not lock its owner out. libs/mail limits the other
@@ -69,7 +73,7 @@ std::string email_limit_key(const std::string& email);
 
 // attempt_keys_of() for a request that sends an email to `email`.
 attempt_keys email_request_keys(
-    const gateway& app, const http::request& request, const std::string& email, const std::string& purpose);
+    const gateway& app, const http::request& request, const std::string& email, attempt_purpose purpose);
 
 // Marks the browser as known to the account that has verified this email. From now on its attempts at that account
 // have priority, and other people's guesses do not lock it out.

@@ -39,8 +39,7 @@ std::optional<other_account> read_other_account(
 
 bool is_owners_session(db::transaction& tx, const visitor& viewer)
 {
-    return viewer.auth.signed_in_by != "code" && viewer.auth.signed_in_by != "staff_link" &&
-           !find_session_issuer(tx, viewer.session_id);
+    return !is_issued_by_staff(viewer.auth.signed_in_by) && !find_session_issuer(tx, viewer.session_id);
 }
 
 void remember_other_account(const gateway& app, const other_account& other, http::response& out)

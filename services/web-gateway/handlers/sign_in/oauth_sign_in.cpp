@@ -121,7 +121,7 @@ async::task<http::response> handle_expired_attempt(
     const auto here = co_await find_viewer(app, request);
     if (here)
         co_return http::response::redirect(safe_redirect_path(next));
-    log_failed_sign_in(app, request, name_of(provider), "refused");
+    log_failed_sign_in(app, request, name_of(provider), sign_in_failure::refused);
     co_return sign_in_error_page(app, request, 403, attempt_expired_text, title_of(provider), next);
 }
 
@@ -281,18 +281,18 @@ async::task<http::response> complete_provider_sign_in(
     gateway& app, http::request& request, const identity& identity, const sign_in_attempt& attempt)
 {
     const auto token = generate_token(); // never reuse a token that the browser brought
-    const auto session = prepare_session(request, token, name_of(identity.provider));
+    const auto session = prepare_session(request, token, sign_in_kind_of(identity.provider));
     const auto result = co_await app.db.transact([&](db::transaction& tx) {
         return sign_in_with_identity(tx, app, request, identity, attempt, session);
     });
     if (result == sign_in_result::signed_in) {
-        count_sign_in("signed_in");
+        count_sign_in();
         const auto first = co_await landing_path(app, token, attempt.next);
-        co_return signed_in_response(token, first, name_of(identity.provider));
+        co_return signed_in_response(token, first, sign_in_kind_of(identity.provider));
     }
     if (result == sign_in_result::returning_browser)
         co_return existing_account_prompt(app, request, identity.provider, attempt.next);
-    log_failed_sign_in(app, request, name_of(identity.provider), "unknown",
+    log_failed_sign_in(app, request, name_of(identity.provider), sign_in_failure::unknown,
         identity.verified_emails.empty() ? std::string(name_of(identity.provider)) + "/" + identity.subject
                                          : identity.verified_emails.front());
     if (identity.provider == identity_provider::telegram)
@@ -374,7 +374,7 @@ async::task<http::response> handle_provider_callback(
     if (request.query.get("error"))
         co_return failed_attempt_response(app, request, *attempt, 403, consent_denied_text);
     const auto not_verified = [&](const base::error& error) {
-        log_failed_sign_in(app, request, name_of(provider), "not_verified", {}, error.detail);
+        log_failed_sign_in(app, request, name_of(provider), sign_in_failure::not_verified, {}, error.detail);
         // The provider rejects our client ID or secret.
         if (error.code == std::errc::permission_denied || error.code == stepik::stepik_errc::wrong_secret)
             return failed_attempt_response(app, request, *attempt, 502, misconfigured_text);
@@ -447,10 +447,10 @@ std::string identity_providers::callback_url(identity_provider provider) const
     return site + "/login/" + std::string(name_of(provider)) + "/callback";
 }
 
-bool is_sign_in_method_enabled(const gateway& app, const std::string& method)
+bool is_sign_in_method_enabled(const gateway& app, sign_in_option method)
 {
     return !app.providers.disabled_methods.contains(method) &&
-           (method != "email" || app.passwords.can_send_email());
+           (method != sign_in_option::email || app.passwords.can_send_email());
 }
 
 std::set<identity_provider> enabled_providers(const gateway& app)
@@ -463,7 +463,8 @@ std::set<identity_provider> enabled_providers(const gateway& app)
     if (app.providers.stepik)
         out.insert(identity_provider::stepik);
     std::erase_if(out, [&](identity_provider provider) {
-        return app.providers.disabled_methods.contains(std::string(name_of(provider)));
+        return app.providers.disabled_methods.contains(
+            base::find_enum<sign_in_option>(name_of(provider)).value());
     });
     return out;
 }
@@ -518,7 +519,7 @@ async::task<http::response> provider_callback_page(gateway& app, http::request& 
     try {
         // This sign-in did not start here: it comes from a login_url button of the bot.
         if (provider == identity_provider::telegram && !app.providers.telegram_bot_token.empty() &&
-            !app.providers.disabled_methods.contains("telegram") && request.query.get("hash") &&
+            !app.providers.disabled_methods.contains(sign_in_option::telegram) && request.query.get("hash") &&
             !request.query.get("state"))
             co_return co_await handle_widget_callback(app, request);
         if (!provider || !is_provider_enabled(app, *provider))

@@ -8,6 +8,8 @@
 #include "domain/sign_in/identity_provider.hpp"
 #include "handlers/middleware/page_auth.hpp"
 
+#include "coursegate/base/enums.hpp"
+
 #include <nlohmann/json_fwd.hpp>
 
 #include <memory>
@@ -16,6 +18,9 @@
 #include <vector>
 
 namespace coursegate::web_gateway {
+
+// What the sign-in page offers. DISABLED_SIGN_IN_METHODS turns each of them off.
+BOOST_DEFINE_ENUM_CLASS(sign_in_option, email, code, password, telegram, stepik, google)
 
 // The providers' settings from the environment.
 struct provider_settings
@@ -33,7 +38,7 @@ struct provider_settings
     std::vector<base::secret> other_bot_tokens{};
     std::string telegram_web_url = "https://web.telegram.org"; // may frame the Mini App
     std::string telegram_link_url = "https://t.me";            // what links to bots begin with
-    std::set<std::string> disabled_methods{};                  // DISABLED_SIGN_IN_METHODS
+    std::set<sign_in_option> disabled_methods{};
 };
 
 site_urls make_site_urls(const provider_settings& settings, std::string player, std::string media = {});
@@ -51,13 +56,13 @@ struct identity_providers
     std::vector<base::secret> app_bot_tokens; // of the bots whose initData we trust
     std::string telegram_widget_url;
     std::string telegram_frame; // an origin
-    std::set<std::string> disabled_methods;
+    std::set<sign_in_option> disabled_methods;
 
     std::string callback_url(identity_provider provider) const; // the redirect URI to register there
 };
 
-// `method`: "email", "code" or "password". Email also needs a mail server.
-bool is_sign_in_method_enabled(const gateway& app, const std::string& method);
+// Email also needs a mail server. For a provider, ask enabled_providers().
+bool is_sign_in_method_enabled(const gateway& app, sign_in_option method);
 
 // The providers that are set up and not disabled.
 std::set<identity_provider> enabled_providers(const gateway& app);

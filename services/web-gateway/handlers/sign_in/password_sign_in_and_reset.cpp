@@ -197,7 +197,7 @@ async::task<void> rehash_password_if_needed(
 async::task<http::response> sign_in_with_password(
     gateway& app, http::request& request, const password_input& input)
 {
-    const auto keys = attempt_keys_of(app, request, input.email, "sign_in");
+    const auto keys = attempt_keys_of(app, request, input.email, attempt_purpose::sign_in);
     const auto email = normalized_email_or_empty(input.email);
     auto attempt = co_await begin_throttled_attempt(app, request, keys);
     password_candidates candidates;
@@ -208,7 +208,7 @@ async::task<http::response> sign_in_with_password(
             [&](db::transaction& tx) { return load_password_candidates(tx, keys, email, trusted_keys); });
     }
     if (candidates.wait) {
-        log_failed_sign_in(app, request, "password", "must_wait", input.email);
+        log_failed_sign_in(app, request, "password", sign_in_failure::must_wait, input.email);
         co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *candidates.wait);
     }
     // An empty hash costs the same work and matches nothing. Without a mail server an author can set a password beside
@@ -225,25 +225,25 @@ async::task<http::response> sign_in_with_password(
         }
     }
     const auto token = generate_token();
-    const auto session = prepare_session(request, token, "password");
+    const auto session = prepare_session(request, token, sign_in_kind::password);
     const auto result = co_await app.db.transact([&](db::transaction& tx) {
         return finish_password_attempt(tx, request, email, candidates, session);
     });
     if (result.wait) {
-        log_failed_sign_in(app, request, "password", "must_wait", input.email);
+        log_failed_sign_in(app, request, "password", sign_in_failure::must_wait, input.email);
         co_return rate_limited_page(app, request, sign_in_purpose, "password", input, *result.wait);
     }
     if (!result.is_valid) {
         attempt.record_failure();
-        log_failed_sign_in(app, request, "password", "wrong", input.email);
+        log_failed_sign_in(app, request, "password", sign_in_failure::wrong, input.email);
         co_return render_password_form(app, request, sign_in_purpose, "password", input,
             translate_for_request(app, request, wrong_password_text), 422);
     }
-    count_sign_in("signed_in");
+    count_sign_in();
     co_await rehash_password_if_needed(
         app, candidates.matching->user_id, candidates.matching->hash, password);
     const auto first = co_await landing_path(app, token, input.next);
-    auto response = signed_in_response(token, first, "password");
+    auto response = signed_in_response(token, first, sign_in_kind::password);
     if (result.is_email_verified)
         trust_browser(app, input.email, response);
     else
@@ -258,8 +258,8 @@ void queue_reset_link(db::transaction& tx, const gateway& app, const email_recip
     const std::string& token, const std::string& next, const std::string& source)
 {
     save_password_link(tx, recipient.sign_in_user_id(), base::sha256(token));
-    queue_credential_email(
-        tx, app.keys, recipient, "password_link", token_with_next_param(token, next), source);
+    queue_credential_email(tx, app.keys, recipient, account_email_kind::password_link,
+        token_with_next_param(token, next), source);
 }
 
 // ---- Setting ----
@@ -288,7 +288,7 @@ async::task<http::response> expired_reset_link_page(gateway& app, http::request&
     const auto here = co_await find_viewer(app, request);
     if (here)
         co_return http::response::redirect(next.empty() ? "/profile/password" : safe_redirect_path(next));
-    log_failed_sign_in(app, request, "password_link", "refused");
+    log_failed_sign_in(app, request, "password_link", sign_in_failure::refused);
     co_return render_message_page(app, reader_of(request), 404, reset_link_heading, reset_link_expired_text,
         with_next_param("/login/password/email", next));
 }
@@ -300,7 +300,7 @@ async::task<http::response> handle_repeated_reset(
     const bool is_signed_in = co_await is_session_active(app, session_token);
     if (is_signed_in) {
         const auto first = co_await landing_path(app, session_token, next);
-        co_return signed_in_response(session_token, first, "password");
+        co_return signed_in_response(session_token, first, sign_in_kind::password);
     }
     co_return co_await expired_reset_link_page(app, request, next);
 }
@@ -316,7 +316,7 @@ async::task<password_input> with_sign_in_methods(
         methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
     const page_translator tr(app.pages, reader_of(request));
     input.current_methods = sign_in_method_checkboxes(
-        tr, methods, here && here->user_id == owner ? here->auth.signed_in_by : std::string());
+        tr, methods, here && here->user_id == owner ? here->auth.signed_in_by : std::nullopt);
     co_return input;
 }
 
@@ -344,14 +344,14 @@ async::task<http::response> set_password_by_link(
     const base::secret password(input.password);
     const auto hash =
         co_await app.user_limits.yield_share_during(request, hash_password(app.passwords, password));
-    const auto session = prepare_session(request, session_token, "password");
+    const auto session = prepare_session(request, session_token, sign_in_kind::password);
     const auto done = co_await app.db.transact(
         [&](db::transaction& tx) { return redeem_reset_link(tx, request, input, hash, session); });
     if (!done)
         co_return co_await handle_repeated_reset(app, request, session_token, input.next);
-    count_sign_in("signed_in");
+    count_sign_in();
     const auto first = co_await landing_path(app, session_token, input.next);
-    co_return signed_in_response(session_token, first, "password");
+    co_return signed_in_response(session_token, first, sign_in_kind::password);
 }
 
 // Shared by the forms for anonymous people: responds with 503 while the database is down or hashing is overloaded.
@@ -374,7 +374,7 @@ async::task<http::response> run_password_step(
 async::task<http::response> handle_reset_request(
     gateway& app, http::request& request, const password_input& input)
 {
-    const auto keys = email_request_keys(app, request, input.email, "password_email");
+    const auto keys = email_request_keys(app, request, input.email, attempt_purpose::password_email);
     const auto email = normalized_email_or_empty(input.email);
     const auto token = generate_token();
     auto attempt = co_await begin_throttled_attempt(app, request, keys, attempt_kind::email);
@@ -439,7 +439,7 @@ std::string_view validate_new_password(
 
 async::task<http::response> password_sign_in_page(gateway& app, http::request& request)
 {
-    if (!is_sign_in_method_enabled(app, "password"))
+    if (!is_sign_in_method_enabled(app, sign_in_option::password))
         co_return not_found_page(app, request);
     password_input input;
     input.next = request.query.get("next").value_or("");
@@ -453,7 +453,7 @@ async::task<http::response> password_sign_in_page(gateway& app, http::request& r
 // response leaves a session whose token nobody knows; it shows in the person's list and expires.
 async::task<http::response> password_sign_in_form(gateway& app, http::request& request)
 {
-    if (!is_sign_in_method_enabled(app, "password"))
+    if (!is_sign_in_method_enabled(app, sign_in_option::password))
         co_return not_found_page(app, request);
     const auto input = parse_password_form(
         request, {{"email", &password_input::email}, {"password", &password_input::password},
@@ -461,7 +461,7 @@ async::task<http::response> password_sign_in_form(gateway& app, http::request& r
     if (const auto error_text = login_csrf_error(app, request, sign_in_purpose, input.csrf);
         !error_text.empty())
     {
-        log_failed_sign_in(app, request, "password", "refused", input.email);
+        log_failed_sign_in(app, request, "password", sign_in_failure::refused, input.email);
         co_return render_password_form(app, request, sign_in_purpose, "password", input,
             translate_for_request(app, request, error_text), 403);
     }
@@ -473,7 +473,7 @@ async::task<http::response> password_sign_in_form(gateway& app, http::request& r
 
 async::task<http::response> password_reset_page(gateway& app, http::request& request)
 {
-    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
+    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, sign_in_option::password))
         co_return not_found_page(app, request);
     password_input input;
     input.next = request.query.get("next").value_or("");
@@ -484,7 +484,7 @@ async::task<http::response> password_reset_page(gateway& app, http::request& req
 // email.
 async::task<http::response> password_reset_form(gateway& app, http::request& request)
 {
-    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
+    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, sign_in_option::password))
         co_return not_found_page(app, request);
     const auto input =
         parse_password_form(request, {{"email", &password_input::email}, {"next", &password_input::next}});
@@ -500,7 +500,7 @@ async::task<http::response> password_reset_form(gateway& app, http::request& req
 
 async::task<http::response> set_password_page(gateway& app, http::request& request)
 {
-    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
+    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, sign_in_option::password))
         co_return not_found_page(app, request);
     password_input input;
     input.token = request.query.get("token").value_or("");
@@ -514,7 +514,7 @@ async::task<http::response> set_password_page(gateway& app, http::request& reque
 // the same browser sends the form again and gets the session that was started.
 async::task<http::response> set_password_form(gateway& app, http::request& request)
 {
-    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, "password"))
+    if (!app.passwords.can_send_email() || !is_sign_in_method_enabled(app, sign_in_option::password))
         co_return not_found_page(app, request);
     auto input = parse_password_form(
         request, {{"token", &password_input::token}, {"password", &password_input::password},

@@ -103,7 +103,7 @@ async::task<http::response> render_reauth_page(
         !telegram_suffices_for_reauth(viewer) && is_telegram_sign_in(viewer.auth.signed_in_by);
     data["error"] = std::move(error);
     data["is_mailed"] = is_mailed;
-    if (account.by_code && is_sign_in_method_enabled(app, "code"))
+    if (account.by_code && is_sign_in_method_enabled(app, sign_in_option::code))
         data["by_code"] = std::string("/login?again=1&next=") + resume_path;
     data["has_way"] = account.has_password || !data["methods"].empty() || by_bot ||
                       data["mails"].get<bool>() || data.contains("by_code");
@@ -141,7 +141,7 @@ async::task<http::response> complete_provider_reauth(
 {
     const auto method = name_of(proved.provider);
     const auto token = generate_token();
-    auto session = prepare_session(request, token, method);
+    auto session = prepare_session(request, token, sign_in_kind_of(proved.provider));
     session.user_id = viewer.user_id;
     const bool is_confirmed = co_await app.db.transact([&](db::transaction& tx) {
         const bool is_own = find_identity_owner(tx, proved) == viewer.user_id &&
@@ -151,11 +151,12 @@ async::task<http::response> complete_provider_reauth(
         return is_own;
     });
     if (!is_confirmed) {
-        log_failed_sign_in(app, request, method, "unknown", std::string(method) + "/" + proved.subject);
+        log_failed_sign_in(
+            app, request, method, sign_in_failure::unknown, std::string(method) + "/" + proved.subject);
         co_return reauth_failed_redirect(proved.provider, reauth_failure::other_account);
     }
-    count_sign_in("signed_in");
-    co_return signed_in_response(token, resume_path, method);
+    count_sign_in();
+    co_return signed_in_response(token, resume_path, session.signed_in_by);
 }
 
 // Guesses count by account, so no stranger can use them up. A crash before COMMIT keeps the old session. After a crash
@@ -165,7 +166,8 @@ async::task<http::response> reauth_password_form(gateway& app, http::request& re
     auto f = submitted_form(request);
     const base::secret password(f.text("password"));
     f.reject_unread_fields();
-    const auto keys = attempt_keys_of(app, request, base::to_string(viewer.user_id), "own_password");
+    const auto keys =
+        attempt_keys_of(app, request, base::to_string(viewer.user_id), attempt_purpose::own_password);
     std::string hash;
     std::optional<std::chrono::seconds> wait;
     co_await app.db.transact([&](db::transaction& tx) {
@@ -179,7 +181,7 @@ async::task<http::response> reauth_password_form(gateway& app, http::request& re
     const bool fits =
         co_await verify_password(app.passwords, password, hash, base::to_string(viewer.user_id));
     const auto token = generate_token();
-    auto session = prepare_session(request, token, "password");
+    auto session = prepare_session(request, token, sign_in_kind::password);
     session.user_id = viewer.user_id;
     const auto by = viewer.as_actor(request);
     const bool is_confirmed = co_await app.db.transact([&](db::transaction& tx) {
@@ -191,10 +193,10 @@ async::task<http::response> reauth_password_form(gateway& app, http::request& re
         return is_correct;
     });
     if (is_confirmed) {
-        count_sign_in("signed_in");
+        count_sign_in();
         co_return signed_in_response(token, resume_path);
     }
-    log_failed_sign_in(app, request, "password", "wrong", viewer.email);
+    log_failed_sign_in(app, request, "password", sign_in_failure::wrong, viewer.email);
     auto wrong = app.pages.text(viewer.language, msg("Incorrect password."));
     co_return co_await render_reauth_page(app, viewer, std::move(wrong), false, 422);
 }
@@ -205,7 +207,7 @@ async::task<http::response> reauth_email_form(gateway& app, http::request& reque
 {
     if (!app.passwords.can_send_email_to(viewer.email))
         co_return app.pages.error_page(404, reader_of(viewer));
-    const auto keys = email_request_keys(app, request, viewer.email, "password_email");
+    const auto keys = email_request_keys(app, request, viewer.email, attempt_purpose::password_email);
     const auto token = generate_token();
     const auto wait = co_await app.db.transact([&](db::transaction& tx) {
         return queue_sign_in_link_email(tx, app, keys, viewer.email, token, viewer.user_id);

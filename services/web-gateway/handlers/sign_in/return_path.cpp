@@ -84,8 +84,9 @@ std::string_view subscription_prompt(const offer_on_sale& offer, const std::stri
     for (const auto& [currency, term] : offer.renewal_terms)
         if (has_price && payment_method.find(" " + currency + " ") != payment_method.npos)
             return currency == "XTR" ? msg("Sign in to subscribe to “{title}” for {price} every 30 days.")
-                   : term == "year"  ? msg("Sign in to subscribe to “{title}” for {price} a year.")
-                                     : msg("Sign in to subscribe to “{title}” for {price} a month.");
+                   : term == renewal_term::year
+                       ? msg("Sign in to subscribe to “{title}” for {price} a year.")
+                       : msg("Sign in to subscribe to “{title}” for {price} a month.");
     return msg("Sign in to subscribe to “{title}”.");
 }
 

@@ -18,8 +18,20 @@ std::string generate_token()
     return base::to_hex(base::random_bytes(32));
 }
 
-new_session prepare_session(
-    const http::request& request, const std::string& token, std::string_view signed_in_by)
+sign_in_kind sign_in_kind_of(identity_provider provider)
+{
+    switch (provider) {
+    case identity_provider::google:
+        return sign_in_kind::google;
+    case identity_provider::telegram:
+        return sign_in_kind::telegram;
+    case identity_provider::stepik:
+        break;
+    }
+    return sign_in_kind::stepik;
+}
+
+new_session prepare_session(const http::request& request, const std::string& token, sign_in_kind signed_in_by)
 {
     new_session out;
     out.session_id = base::new_uuid();
@@ -72,13 +84,13 @@ async::task<std::string> landing_path(gateway& app, const std::string& token, st
 }
 
 http::response signed_in_response(
-    const std::string& token, const std::string& next, std::string_view signed_in_by)
+    const std::string& token, const std::string& next, std::optional<sign_in_kind> signed_in_by)
 {
     auto out = http::response::redirect(safe_redirect_path(next));
     out.headers.add("Set-Cookie", format_set_cookie(session_cookie, token, session_ttl));
     out.headers.add("Set-Cookie", format_expired_cookie(login_cookie));
-    if (!signed_in_by.empty())
-        set_last_method_cookie(out, signed_in_by);
+    if (signed_in_by)
+        set_last_method_cookie(out, *signed_in_by);
     out.headers.set("Cache-Control", "no-store");
     return out;
 }
@@ -104,10 +116,10 @@ http::response database_unavailable_page(const gateway& app, const http::request
     return away;
 }
 
-void count_sign_in(std::string_view outcome)
+void count_sign_in()
 {
-    metrics::get_counter("coursegate_sign_ins_total", "Website sign-in attempts, by outcome",
-        {{"outcome", std::string(outcome)}})
+    metrics::get_counter(
+        "coursegate_sign_ins_total", "Website sign-in attempts, by outcome", {{"outcome", "signed_in"}})
         .increment();
 }
 

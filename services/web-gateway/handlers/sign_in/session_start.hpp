@@ -7,6 +7,7 @@
 
 #include "coursegate/http/server.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,9 +20,11 @@ namespace coursegate::web_gateway {
 // 32 random bytes as 64 hexadecimal digits, the form that is_well_formed_token in domain/sign_in/session.hpp accepts.
 std::string generate_token();
 
+sign_in_kind sign_in_kind_of(identity_provider provider);
+
 // A new session whose user is not set yet. Starting it ends the browser's previous session.
 new_session prepare_session(
-    const http::request& request, const std::string& token, std::string_view signed_in_by);
+    const http::request& request, const std::string& token, sign_in_kind signed_in_by);
 
 // Derives the same token whenever this browser brings the same proof. So after a double click or a lost
 // response, a one-time link continues the session that it started. Also 64 hexadecimal digits.
@@ -40,7 +43,7 @@ inline constexpr std::string_view stepik_cookie = "__Host-stepik";
 // Redirects to `next` and sets the session's cookie. The browser remembers `signed_in_by` (duplicate_account_prompt.hpp);
 // empty: the person was signed in already.
 http::response signed_in_response(
-    const std::string& token, const std::string& next, std::string_view signed_in_by = {});
+    const std::string& token, const std::string& next, std::optional<sign_in_kind> signed_in_by = {});
 
 // A page with one sentence and a link onward; heading and sentence are catalogue keys. The responses of both functions
 // are never cached.
@@ -50,6 +53,6 @@ http::response render_message_page(const gateway& app, const reader& viewer, int
 
 http::response database_unavailable_page(const gateway& app, const http::request& request);
 
-void count_sign_in(std::string_view outcome);
+void count_sign_in(); // a successful one; log_failed_sign_in() counts the others
 
 } // namespace coursegate::web_gateway

@@ -82,14 +82,15 @@ async::task<http::response> render_login_page(
     data["next_step"] = feedback.next_step;
     data["purpose"] = co_await sign_in_prompt_for(app, request, next);
     data["email_error"] = feedback.email_error;
-    data["by_email"] = is_sign_in_method_enabled(app, "email");
-    data["no_code"] = !is_sign_in_method_enabled(app, "code");
-    data["no_password"] = !is_sign_in_method_enabled(app, "password");
+    data["by_email"] = is_sign_in_method_enabled(app, sign_in_option::email);
+    data["no_code"] = !is_sign_in_method_enabled(app, sign_in_option::code);
+    data["no_password"] = !is_sign_in_method_enabled(app, sign_in_option::password);
     auto methods = provider_buttons_json(app, reader_of(request).language, next);
     data["first"] = methods.at("first");
     const bool came_by_stepik = data["stepik"].contains("has_account"); // and needs another method once
     // A buyer may have neither Stepik nor Telegram, so checkout begins with the email field and its button.
-    const bool is_email_first = is_checkout_path(next) && is_sign_in_method_enabled(app, "email");
+    const bool is_email_first =
+        is_checkout_path(next) && is_sign_in_method_enabled(app, sign_in_option::email);
     for (auto& method : data["first"])
         method["main"] = method["main"].get<bool>() && !came_by_stepik && !is_email_first;
     // Telegram provides no email address, so its button takes the one from the field and checkout need not ask later.
@@ -99,9 +100,11 @@ async::task<http::response> render_login_page(
     if (is_email_first || keeps_receipt)
         data["after_email"].swap(data["first"]);
     data["others"] = methods.at("others");
-    const bool has_others = is_sign_in_method_enabled(app, "code") ||
-                            is_sign_in_method_enabled(app, "password") || !methods.at("others").empty();
-    data["folds"] = has_others && (!methods.at("first").empty() || is_sign_in_method_enabled(app, "email"));
+    const bool has_others = is_sign_in_method_enabled(app, sign_in_option::code) ||
+                            is_sign_in_method_enabled(app, sign_in_option::password) ||
+                            !methods.at("others").empty();
+    data["folds"] =
+        has_others && (!methods.at("first").empty() || is_sign_in_method_enabled(app, sign_in_option::email));
     data["has_first"] = !data["first"].empty();
     data["unfolded"] = !feedback.error.empty() || !feedback.next_step.empty() || came_by_stepik;
     data["here"] = with_next_param("/login", next);
@@ -167,11 +170,11 @@ attempt make_code_attempt(
     const gateway& app, const http::request& request, const login_input& entered, const std::string& token)
 {
     attempt out;
-    out.keys = attempt_keys_of(app, request, entered.email, "sign_in");
+    out.keys = attempt_keys_of(app, request, entered.email, attempt_purpose::sign_in);
     out.trusted_keys = trusted_browser_attempt_keys(app, request, entered.email);
     out.email = normalized_email_or_empty(entered.email);
     out.code = base::secret(input::normalize_access_code(entered.code));
-    out.session = prepare_session(request, token, "code");
+    out.session = prepare_session(request, token, sign_in_kind::code);
     out.mail_token = generate_token();
     out.next = entered.next;
     return out;
@@ -221,7 +224,7 @@ access_code_attempt sign_in_with_access_code(
         if (app.passwords.can_send_email_to(code_attempt.email)) {
             out.result = attempt_outcome::mailed;
             save_emailed_link(tx, user_id, base::sha256(code_attempt.mail_token));
-            queue_account_email(tx, app.keys, user_id, "sign_in_link",
+            queue_account_email(tx, app.keys, user_id, account_email_kind::sign_in_link,
                 token_with_next_param(code_attempt.mail_token, code_attempt.next));
         }
         return out;
@@ -247,7 +250,8 @@ std::optional<std::chrono::seconds> queue_sign_in_link_email(db::transaction& tx
     record_sign_in_failure(tx, keys);
     const auto recipient = find_email_recipient(tx, email, only_user_id);
     save_emailed_link(tx, recipient.sign_in_user_id(), base::sha256(token));
-    queue_credential_email(tx, app.keys, recipient, "sign_in_link", base::secret(token), keys.source);
+    queue_credential_email(
+        tx, app.keys, recipient, account_email_kind::sign_in_link, base::secret(token), keys.source);
     return std::nullopt;
 }
 
@@ -314,20 +318,20 @@ async::task<http::response> login_page(gateway& app, http::request& request)
 // replaced has ended, so the person signs in again. The same holds if the outcome of COMMIT is unknown.
 async::task<http::response> login_form(gateway& app, http::request& request)
 {
-    if (!is_sign_in_method_enabled(app, "code"))
+    if (!is_sign_in_method_enabled(app, sign_in_option::code))
         co_return app.pages.error_page(404, reader_of(request));
     std::string csrf;
     const auto entered = parse_login_form_or_empty(request, csrf);
     login_feedback feedback;
     if (const auto error_text = login_csrf_error(app, request, login_purpose, csrf); !error_text.empty()) {
-        log_failed_sign_in(app, request, "code", "refused", entered.email);
+        log_failed_sign_in(app, request, "code", sign_in_failure::refused, entered.email);
         feedback.error = translate_for_request(app, request, error_text);
         co_return co_await render_login_page(app, request, 403, feedback, entered);
     }
     // Input that can't be a code or an address does not count as a guess.
     if (is_malformed_email(entered.email) || input::normalize_access_code(entered.code).size() != code_digits)
     {
-        log_failed_sign_in(app, request, "code", "wrong", entered.email);
+        log_failed_sign_in(app, request, "code", sign_in_failure::wrong, entered.email);
         feedback.error = is_malformed_email(entered.email)
                              ? email_validation_message(app, request, entered.email)
                              : translate_for_request(app, request, wrong_code_text);
@@ -349,27 +353,28 @@ async::task<http::response> login_form(gateway& app, http::request& request)
             });
         }
         if (outcome.result == attempt_outcome::signed_in) {
-            count_sign_in("signed_in");
+            count_sign_in();
             const auto first = co_await landing_path(app, token, entered.next);
-            auto response = signed_in_response(token, permanent_method_path(first), "code");
+            auto response = signed_in_response(token, permanent_method_path(first), sign_in_kind::code);
             trust_browser_for_account(app, entered.email, outcome.user_id, "code", response);
             co_return response;
         }
         if (outcome.result == attempt_outcome::wrong)
             attempt.record_failure();
         if (outcome.result == attempt_outcome::must_wait) {
-            log_failed_sign_in(app, request, "code", "must_wait", entered.email);
+            log_failed_sign_in(app, request, "code", sign_in_failure::must_wait, entered.email);
             feedback.error = too_many_attempts_message(app, request, outcome.wait);
             auto page = co_await render_login_page(app, request, 429, feedback, entered);
             co_return with_retry_after(outcome.wait, std::move(page));
         }
         if (outcome.result == attempt_outcome::mailed) {
-            log_failed_sign_in(app, request, "code", "half", entered.email);
+            log_failed_sign_in(app, request, "code", sign_in_failure::half, entered.email);
             feedback.next_step = translate_for_request(app, request, link_emailed_text);
             co_return co_await render_login_page(app, request, 200, feedback, entered);
         }
         const bool is_correct = outcome.result == attempt_outcome::code_insufficient;
-        log_failed_sign_in(app, request, "code", is_correct ? "refused" : "wrong", entered.email);
+        log_failed_sign_in(app, request, "code",
+            is_correct ? sign_in_failure::refused : sign_in_failure::wrong, entered.email);
         feedback.error =
             translate_for_request(app, request, is_correct ? code_insufficient_text : wrong_code_text);
         co_return co_await render_login_page(app, request, 422, feedback, entered);

@@ -64,7 +64,7 @@ stored_response issue_bot_sign_in_link(db::transaction& tx, const gateway& app, 
     sign_in_link link;
     link.token_hash = base::sha256(token);
     link.user_id = user_id;
-    link.signed_in_by = by.via_daemon ? "bot_link" : "staff_link";
+    link.signed_in_by = by.via_daemon ? sign_in_kind::bot_link : sign_in_kind::staff_link;
     return issue_sign_in_link(tx, app, by, link, token);
 }
 
@@ -79,7 +79,7 @@ std::optional<sign_in_link> redeem_sign_in_link(
     session.user_id = link->user_id;
     session.signed_in_by = link->signed_in_by;
     session.issued_by = link->issued_by;
-    if (link->signed_in_by == "mail_link")
+    if (link->signed_in_by == sign_in_kind::mail_link)
         apply_email_proof(tx, viewer.as_actor(request), link->user_id);
     const auto previous = session.replaces ? find_session(tx, *session.replaces) : std::nullopt;
     const bool is_reauthentication =
@@ -97,7 +97,7 @@ async::task<http::response> link_expired_page(gateway& app, http::request& reque
     if (here)
         co_return http::response::redirect(
             safe_redirect_path(next.empty() ? pending_resume_path(request) : next));
-    log_failed_sign_in(app, request, "link", "refused");
+    log_failed_sign_in(app, request, "link", sign_in_failure::refused);
     co_return render_message_page(
         app, reader_of(request), 404, heading, link_expired_text, with_next_param("/login", next));
 }
@@ -116,12 +116,12 @@ stored_response issue_recovery_link(db::transaction& tx, const gateway& app, con
     sign_in_link link;
     link.token_hash = base::sha256(token);
     link.user_id = user_id;
-    link.signed_in_by = "staff_link";
+    link.signed_in_by = sign_in_kind::staff_link;
     link.ttl = staff_link_ttl;
     require_sign_in_link_quota(tx, by, user_id);
     auto out = issue_sign_in_link(tx, app, by, link, token);
     if (app.passwords.can_send_email())
-        queue_account_email(tx, app.keys, user_id, "restore_access");
+        queue_account_email(tx, app.keys, user_id, account_email_kind::restore_access);
     publish_sign_in_link_issued(tx, by, user_id);
     return out;
 }
@@ -202,19 +202,19 @@ async::task<http::response> sign_in_link_form(gateway& app, http::request& reque
     }
     try {
         const auto session_token = derive_session_token(app, request, token);
-        const auto session = prepare_session(request, session_token, "");
+        const auto session = prepare_session(request, session_token, {}); // the link has the kind
         const auto hash = base::sha256(token);
         const auto used = co_await app.db.transact(
             [&](db::transaction& tx) { return redeem_sign_in_link(tx, request, hash, session); });
         if (used)
-            count_sign_in("signed_in");
+            count_sign_in();
         const bool is_signed_in = used || co_await is_session_active(app, session_token);
-        const auto method = used ? used->signed_in_by : std::string();
+        const auto method = used ? std::optional(used->signed_in_by) : std::nullopt;
         if (is_signed_in) {
             const auto wanted = link_return_path(request, next);
             const auto first = co_await landing_path(app, session_token, wanted);
-            co_return signed_in_response(
-                session_token, method == "staff_link" ? permanent_method_path(first) : first, method);
+            co_return signed_in_response(session_token,
+                method == sign_in_kind::staff_link ? permanent_method_path(first) : first, method);
         }
     }
     catch (const base::dependency_down&) {
@@ -233,7 +233,7 @@ async::task<http::response> handle_widget_callback(gateway& app, http::request& 
         login = verify_widget_login(request.query.all(), app.providers.telegram_bot_token, base::now());
     }
     catch (const request_error& error) {
-        log_failed_sign_in(app, request, "telegram", "not_verified", {}, error.message());
+        log_failed_sign_in(app, request, "telegram", sign_in_failure::not_verified, {}, error.message());
         co_return render_message_page(app, reader_of(request), 403, heading, not_from_telegram, "/login");
     }
     // This browser gets the same link whenever it brings the same consent, and no other browser gets a link
@@ -252,7 +252,7 @@ async::task<http::response> handle_widget_callback(gateway& app, http::request& 
         sign_in_link link;
         link.token_hash = base::sha256(token);
         link.user_id = *user;
-        link.signed_in_by = "telegram";
+        link.signed_in_by = sign_in_kind::telegram;
         return save_sign_in_link(tx, viewer.as_actor(request), link).has_value();
     });
     if (succeeded) {
@@ -264,7 +264,7 @@ async::task<http::response> handle_widget_callback(gateway& app, http::request& 
     const auto here = co_await find_viewer(app, request);
     if (here)
         co_return http::response::redirect(std::string(default_redirect_path));
-    log_failed_sign_in(app, request, "telegram", user ? "refused" : "unknown",
+    log_failed_sign_in(app, request, "telegram", user ? sign_in_failure::refused : sign_in_failure::unknown,
         "telegram/" + std::to_string(login.telegram_id));
     if (user)
         co_return render_message_page(app, reader_of(request), 403, heading, link_expired_text, "/login");

@@ -17,12 +17,6 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// Maps every sign-in through Telegram to "telegram".
-std::string canonical_method_name(std::string_view signed_in_by)
-{
-    return std::string(is_telegram_sign_in(signed_in_by) ? "telegram" : signed_in_by);
-}
-
 async::task<http::response> render_sign_out_page(
     gateway& app, const visitor& viewer, std::string error, int status = 200)
 {
@@ -53,14 +47,14 @@ bool ensure_one_method_kept(const std::vector<sign_in_method>& methods, std::set
     if (!had_method || (mails && !is_placeholder_email(viewer.email)) ||
         std::any_of(methods.begin(), methods.end(), is_kept))
         return true;
-    kept_methods.insert(canonical_method_name(viewer.auth.signed_in_by));
+    kept_methods.emplace(sign_in_method_name(viewer.auth.signed_in_by));
     return std::any_of(methods.begin(), methods.end(), is_kept);
 }
 
 } // namespace
 
-nlohmann::json sign_in_method_checkboxes(
-    const page_translator& tr, const std::vector<sign_in_method>& methods, std::string_view signed_in_by)
+nlohmann::json sign_in_method_checkboxes(const page_translator& tr,
+    const std::vector<sign_in_method>& methods, std::optional<sign_in_kind> signed_in_by)
 {
     nlohmann::json out;
     if (methods.empty())
@@ -78,7 +72,7 @@ nlohmann::json sign_in_method_checkboxes(
         item["used"] = method.last_used
                            ? tr.text(msg("last used {when}"), {{"when", tr.time_ago(*method.last_used)}})
                            : tr.text(msg("never used"));
-        item["ticked"] = !method.is_new || method.name == canonical_method_name(signed_in_by);
+        item["ticked"] = !method.is_new || method.name == sign_in_method_name(signed_in_by);
         item["is_new"] = method.is_new;
         out["methods"].push_back(std::move(item));
     }

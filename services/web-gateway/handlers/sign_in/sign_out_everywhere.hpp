@@ -11,16 +11,16 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <optional>
 #include <set>
 #include <string>
-#include <string_view>
 
 namespace coursegate::web_gateway {
 
 // Null if there are no methods. Selected by default are methods older than a day, and the method that the person has
 // just signed in with.
-nlohmann::json sign_in_method_checkboxes(
-    const page_translator& tr, const std::vector<sign_in_method>& methods, std::string_view signed_in_by);
+nlohmann::json sign_in_method_checkboxes(const page_translator& tr,
+    const std::vector<sign_in_method>& methods, std::optional<sign_in_kind> signed_in_by);
 
 std::set<std::string> parse_kept_methods(form& submitted);
 

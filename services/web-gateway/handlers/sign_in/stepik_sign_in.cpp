@@ -41,7 +41,7 @@ async::task<http::response> complete_stepik_sign_in(gateway& app, http::request&
     stepik_account profile, std::string next, bool creates_new_account, bool is_new)
 {
     const auto token = generate_token(); // never reuse a token that the browser brought
-    const auto session = prepare_session(request, token, "stepik");
+    const auto session = prepare_session(request, token, sign_in_kind::stepik);
     const auto cookie = generate_token();
     stepik_sign_up_options options;
     options.language = reader_of(request).language;
@@ -68,14 +68,15 @@ async::task<http::response> complete_stepik_sign_in(gateway& app, http::request&
     if (match_status == stepik_match_status::would_be_new)
         co_return existing_account_prompt(app, request, identity_provider::stepik, next);
     if (match_status == stepik_match_status::can_sign_in) {
-        count_sign_in("signed_in");
+        count_sign_in();
         const auto first = co_await landing_path(app, token, next);
-        co_return signed_in_response(token, first, "stepik");
+        co_return signed_in_response(token, first, sign_in_kind::stepik);
     }
     if (match_status == stepik_match_status::not_enrolled && !profile.unchecked_courses.empty())
         co_return sign_in_error_page(
             app, request, 502, provider_down_text, title_of(identity_provider::stepik), next);
-    log_failed_sign_in(app, request, "stepik", "unknown", "stepik/" + std::to_string(profile.id));
+    log_failed_sign_in(
+        app, request, "stepik", sign_in_failure::unknown, "stepik/" + std::to_string(profile.id));
     auto out = http::response::redirect(with_next_param("/login", next));
     out.headers.add("Set-Cookie", format_set_cookie(stepik_cookie, cookie, stepik_proof_ttl));
     out.headers.set("Cache-Control", "no-store");

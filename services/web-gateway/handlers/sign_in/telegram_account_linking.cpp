@@ -28,6 +28,7 @@
 #include "coursegate/base/encoding.hpp"
 #include "coursegate/base/text.hpp"
 #include "coursegate/input/text_cleanup.hpp"
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/site/page_form.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/site/request_reader.hpp"
@@ -155,10 +156,10 @@ stored_response link_telegram_account(db::transaction& tx, const api_call& call,
 }
 
 stored_response request_link_confirmation(db::transaction& tx, const telegram_account& telegram,
-    const link_confirmation& confirmation, const std::vector<std::string>& ending_methods = {})
+    const link_confirmation& confirmation, const std::vector<merge_field>& ending_methods = {})
 {
     nlohmann::json out;
-    out["ending_sign_in_methods"] = ending_methods;
+    out["ending_sign_in_methods"] = site::json_of(ending_methods);
     out["question"] = base::to_string(save_link_confirmation(tx, telegram.id, confirmation));
     for (const auto& candidate : load_link_candidates(tx, confirmation.user_ids))
         out["accounts"].push_back({{"name", candidate.name}, {"email", candidate.email},
@@ -235,7 +236,7 @@ stored_response link_by_email(db::transaction& tx, const gateway& app, const api
 {
     const auto found = match_account_by_email(tx, email);
     const bool signs_up =
-        found.status == email_match_status::is_new && is_sign_in_method_enabled(app, "email");
+        found.status == email_match_status::is_new && is_sign_in_method_enabled(app, sign_in_option::email);
     if (!signs_up && found.status != email_match_status::can_sign_in)
         throw request_error(
             error_kind::conflict, slug::forbidden, "This email address cannot be used to sign in.", "code");
@@ -327,8 +328,8 @@ stored_response send_verification_email(db::transaction& tx, const gateway& app,
     const auto recipient = find_email_recipient(tx, email);
     const auto until =
         save_telegram_code(tx, telegram_id, recipient.user_id, email, code_hmac(app, telegram_id, code));
-    queue_sign_in_email(
-        tx, app.keys, email, language, base::secret(code), limits.mailbox.source, until, "telegram_code");
+    queue_sign_in_email(tx, app.keys, email, language, base::secret(code), limits.mailbox.source, until,
+        account_email_kind::telegram_code);
     return json_response(202, {{"expires_at", base::to_iso8601(until)}});
 }
 
@@ -366,7 +367,7 @@ async::task<http::response> link_telegram_route(gateway& app, api_call& call)
             credentials.code    ? "telegram_code"
             : credentials.phone ? "phone"
                                 : "telegram_link",
-            "wrong", "telegram/" + std::to_string(telegram.id));
+            sign_in_failure::wrong, "telegram/" + std::to_string(telegram.id));
     };
     try {
         auto out = co_await write_idempotently(app, call, work);

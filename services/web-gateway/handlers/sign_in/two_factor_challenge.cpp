@@ -106,7 +106,8 @@ async::task<http::response> two_factor_challenge_form(
     auto f = submitted_form(request);
     const auto entered = f.text("code");
     f.reject_unread_fields();
-    const auto keys = attempt_keys_of(app, request, base::to_string(viewer.user_id), "second_factor");
+    const auto keys =
+        attempt_keys_of(app, request, base::to_string(viewer.user_id), attempt_purpose::second_factor);
     const auto by = viewer.as_actor(request);
     const auto attempt = co_await app.db.transact(
         [&](db::transaction& tx) { return attempt_second_factor(tx, app, viewer, by, keys, entered); });
@@ -117,7 +118,8 @@ async::task<http::response> two_factor_challenge_form(
             app.pages.text(viewer.language,
                 msg("The site can no longer check your codes. Ask the site administrator to reset your two-factor authentication.")),
             422);
-    log_failed_sign_in(app, request, "second_factor", attempt.wait ? "must_wait" : "wrong", viewer.email);
+    log_failed_sign_in(app, request, "second_factor",
+        attempt.wait ? sign_in_failure::must_wait : sign_in_failure::wrong, viewer.email);
     if (attempt.wait)
         co_return with_retry_after(*attempt.wait,
             render_challenge_page(app, viewer, too_many_attempts_message(app, request, *attempt.wait), 429));

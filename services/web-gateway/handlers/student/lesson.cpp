@@ -332,7 +332,7 @@ std::string refresh_status_text(
             return tr.text(msg("Checking your progress on Stepik…"));
         const bool was_read_since =
             enrolled_course.enrollment && enrolled_course.enrollment->last_read_at > check.finished_at;
-        if (check.outcome == "failed" &&
+        if (check.outcome == events::sync_outcome::failed &&
             (found.current_stage == stage::steps_missing || is_blocked_by_tasks(found.current_stage)) &&
             !was_read_since)
             return tr.text(msg("Stepik did not respond. Try again in a minute."));

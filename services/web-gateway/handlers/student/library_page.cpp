@@ -12,7 +12,7 @@ namespace {
 
 nlohmann::json library_section_data(const library_section& section)
 {
-    nlohmann::json out{{"id", section.id}, {"heading", section.title}};
+    nlohmann::json out{{"id", base::name_of(section.id)}, {"heading", section.title}};
     for (const auto& item : section.items)
         out["items"].push_back({{"kind", item.kind}, {"label", item.label}, {"title", item.title},
             {"when", item.when}, {"path", item.path}});
@@ -33,8 +33,9 @@ nlohmann::json library_data(
             {"count", course.progress.count}, {"end", course.end},
             {"lapse", course.lapse ? course.lapse->sentence : ""}});
     for (const auto& section : library_sections(tr, std::move(items))) {
-        const bool has_own_place = section.id == "more" || section.id == "deadlines";
-        out[std::string(has_own_place ? section.id : "shelves")].push_back(library_section_data(section));
+        const bool has_own_place = section.id == section_kind::more || section.id == section_kind::deadlines;
+        out[std::string(has_own_place ? base::name_of(section.id) : "shelves")].push_back(
+            library_section_data(section));
     }
     return out;
 }

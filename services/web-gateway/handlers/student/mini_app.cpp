@@ -352,7 +352,7 @@ async::task<http::response> app_session_route(gateway& app, http::request& reque
             throw invalid("init_data", "The launch data does not identify a user.");
     }
     catch (const request_error& error) {
-        log_failed_sign_in(app, request, "mini_app", "not_verified", {}, error.message());
+        log_failed_sign_in(app, request, "mini_app", sign_in_failure::not_verified, {}, error.message());
         const app_message not_signed_in{
             msg("You are not signed in"), sign_in_expired_text, sign_in_links(app)};
         co_return render_app_message(app, 403, not_signed_in, seen_by);
@@ -361,7 +361,7 @@ async::task<http::response> app_session_route(gateway& app, http::request& reque
         seen_by.language = user.language;
 
     const auto token = base::to_hex(app.keys.hmac("mini_app_session", launch.hash));
-    auto session = prepare_session(request, token, "mini_app");
+    auto session = prepare_session(request, token, sign_in_kind::mini_app);
     session.replaces.reset(); // keep the site's session in the same browser
     session.stepik_proof.reset();
     session.ttl = app_session_ttl;
@@ -373,17 +373,19 @@ async::task<http::response> app_session_route(gateway& app, http::request& reque
             const auto device = co_await find_resumable_device(app, request, session.token_hash);
             if (device)
                 co_return session_response(app, user, launch, token, device->language);
-            log_failed_sign_in(app, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
+            log_failed_sign_in(
+                app, request, "mini_app", sign_in_failure::refused, "telegram/" + std::to_string(user.id));
             co_return render_app_message(app, 403, signed_out, seen_by);
         }
         const auto result = co_await app.db.transact(
             [&](db::transaction& tx) { return begin_app_sign_in(tx, app, request, user, launch, session); });
         if (result.outcome == app_session_outcome::ended) {
-            log_failed_sign_in(app, request, "mini_app", "refused", "telegram/" + std::to_string(user.id));
+            log_failed_sign_in(
+                app, request, "mini_app", sign_in_failure::refused, "telegram/" + std::to_string(user.id));
             co_return render_app_message(app, 403, signed_out, seen_by);
         }
         if (result.outcome == app_session_outcome::started)
-            count_sign_in("signed_in");
+            count_sign_in();
         co_return session_response(app, user, launch, token, result.language, result.is_blank);
     }
     catch (const base::dependency_down&) {

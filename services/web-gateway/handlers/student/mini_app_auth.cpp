@@ -97,7 +97,7 @@ guarded_handler with_mini_app_auth(gateway& app, page_handler handler)
 async::task<std::optional<visitor>> find_app_viewer_of_link(gateway& app, std::string link_hash)
 {
     auto found = co_await app.students.sessions_of_play_links.find(std::move(link_hash));
-    if (!found || found->signed_in_by != "mini_app")
+    if (!found || found->signed_in_by != sign_in_kind::mini_app)
         co_return std::nullopt;
     co_return to_request_session(app, std::move(*found), "").viewer;
 }

@@ -10,6 +10,7 @@
 #include "storage/work_requests.hpp"
 
 #include "coursegate/base/encoding.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/courses/access_explanation.hpp"
 #include "coursegate/site/pages.hpp"
 #include "coursegate/texts/catalogue.hpp"
@@ -60,10 +61,12 @@ std::optional<stall_diagnosis> diagnose_stall(db::transaction& tx, const visitor
     return out;
 }
 
+BOOST_DEFINE_ENUM_CLASS(stall_remedy, retry, window, contact)
+
 struct stall_advice
 {
     std::string sentence;
-    std::string_view remedy = "retry";
+    stall_remedy remedy = stall_remedy::retry;
 };
 
 std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, const stall_diagnosis& found)
@@ -76,7 +79,8 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
     const auto explain = [&](const access_trail& trail, stage current_stage) {
         const auto explanation = explain_access(
             tr, trail, current_stage, [&](base::time_point day) { return tr.format_day(day); });
-        return stall_advice{explanation.sentence, explanation.to_author || is_broken ? "contact" : "retry"};
+        return stall_advice{explanation.sentence,
+            explanation.to_author || is_broken ? stall_remedy::contact : stall_remedy::retry};
     };
     // The lesson's stage may be that of another part.
     if (found.lesson->current_stage != stage::open &&
@@ -86,7 +90,7 @@ std::optional<stall_advice> explain_known_cause(const texts::localizer& tr, cons
         return stall_advice{
             tr.text(msg(
                 "You have reached the device limit, so watch on a device that you have used before, or ask the author to allow more.")),
-            "contact"};
+            stall_remedy::contact};
     // A replaced video has no status. If it cannot be repaired, the student waits for its replacement.
     if (video != nullptr && (found.is_unconfirmed || found.has_stalled_before)) {
         auto trail = found.lesson->trail;
@@ -110,7 +114,7 @@ stall_advice suggest_remedy(const texts::localizer& tr, const stall_diagnosis& f
     if (found.has_stalled_before)
         return {tr.text(msg(
                     "You have access to this video, so open it in a new window if it does not start here.")),
-            "window"};
+            stall_remedy::window};
     return {tr.text(msg("You have access to this video, so try again if it does not start."))};
 }
 
@@ -133,8 +137,8 @@ async::task<http::response> respond_to_stall(gateway& app, http::request& reques
     const auto cause = explain_known_cause(tr, *found);
     const auto shown = cause.value_or(suggest_remedy(tr, *found));
     co_return http::response::json(
-        200, {{"sentence", shown.sentence}, {"remedy", shown.remedy}, {"is_failure", cause.has_value()},
-                 {"lacks_devices", found->is_at_device_limit}});
+        200, {{"sentence", shown.sentence}, {"remedy", base::name_of(shown.remedy)},
+                 {"is_failure", cause.has_value()}, {"lacks_devices", found->is_at_device_limit}});
 }
 
 } // namespace

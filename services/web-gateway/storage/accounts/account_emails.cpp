@@ -1,7 +1,5 @@
 #include "storage/accounts/account_emails.hpp"
 
-#include "storage/accounts/security_alerts.hpp"
-
 #include "coursegate/db/transaction.hpp"
 #include "coursegate/input/mailbox.hpp"
 
@@ -27,16 +25,16 @@ base::encryption_context email_encryption_context(const std::string& email_id)
 } // namespace
 
 void queue_account_email(db::transaction& tx, const base::keyring& keys, const base::uuid& user_id,
-    const std::string& kind, const std::optional<base::secret>& token,
+    account_email_kind kind, const std::optional<base::secret>& token,
     const std::optional<std::string>& address, const std::optional<std::string>& language,
     const std::string& source)
 {
-    const bool lists_changes = kind == security_alert_email_kind; // also sent for a deleted account
+    const bool lists_changes = kind == account_email_kind::ways_in_changed; // also sent for a deleted account
     const auto recipient = tx.exec(select_account_recipient, user_id, lists_changes, address, language);
     if (recipient.empty())
         return;
     mail::queued_email out;
-    out.kind = kind;
+    out.kind = base::name_of(kind);
     out.user_id = user_id;
     out.to = db::get<std::string>(recipient[0], "email");
     out.mailbox = input::normalize_mailbox(out.to);
@@ -51,20 +49,20 @@ void queue_account_email(db::transaction& tx, const base::keyring& keys, const b
 }
 
 void queue_credential_email(db::transaction& tx, const base::keyring& keys, const email_recipient& recipient,
-    const std::string& kind, const base::secret& token, const std::string& source,
+    account_email_kind kind, const base::secret& token, const std::string& source,
     const std::optional<std::string>& language)
 {
     queue_account_email(tx, keys, recipient.user_id.value_or(base::uuid{}),
-        recipient.can_sign_in ? kind : "email_unconfirmed",
+        recipient.can_sign_in ? kind : account_email_kind::email_unconfirmed,
         recipient.can_sign_in ? std::optional(token) : std::nullopt, std::nullopt, language, source);
 }
 
 void queue_sign_in_email(db::transaction& tx, const base::keyring& keys, const std::string& address,
     const std::string& language, const base::secret& secret, const std::string& source,
-    base::time_point code_expires_at, const char* kind)
+    base::time_point code_expires_at, account_email_kind kind)
 {
     mail::queued_email out;
-    out.kind = kind;
+    out.kind = base::name_of(kind);
     out.to = address;
     out.mailbox = input::normalize_mailbox(address);
     out.source = source;

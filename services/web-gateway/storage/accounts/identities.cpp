@@ -224,7 +224,7 @@ link_result link_identity(db::transaction& tx, const actor& by, const base::uuid
     const auto before = lock_linked_accounts(tx, user_id);
     const auto other = before.subjects.find(identity.provider);
     const bool has_other = other != before.subjects.end() && other->second != identity.subject;
-    proof.method = name_of(identity.provider);
+    proof.method = base::find_enum<proof_method>(name_of(identity.provider)).value();
     proof.emails.insert(proof.emails.end(), identity.verified_emails.begin(), identity.verified_emails.end());
     proof.is_repeated = owner && before.is_verified(identity.provider);
     if (proof.is_repeated) {

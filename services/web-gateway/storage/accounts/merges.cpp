@@ -14,6 +14,7 @@
 #include "storage/student_scope.hpp"
 
 #include "coursegate/db/rows.hpp"
+#include "coursegate/site/json_of.hpp"
 #include "coursegate/texts/catalogue.hpp"
 
 #include <nlohmann/json.hpp>
@@ -195,13 +196,13 @@ public:
     explicit field_merger(merge_plan& plan) : plan_(plan) {}
 
     template <class T>
-    void move_or_drop(const char* word, const std::optional<T>& target_value, std::optional<T>& source_value,
+    void move_or_drop(merge_field field, const std::optional<T>& target_value, std::optional<T>& source_value,
         bool is_replaceable = false)
     {
         if (!source_value)
             return;
         const bool moves = !target_value || is_replaceable;
-        (moves ? plan_.merged_fields : plan_.dropped_fields).emplace_back(word);
+        (moves ? plan_.merged_fields : plan_.dropped_fields).push_back(field);
         if (!moves)
             source_value.reset();
     }
@@ -211,10 +212,10 @@ private:
 };
 
 template <class T>
-void drop_method(merge_plan& plan, const char* name, std::optional<T>& method)
+void drop_method(merge_plan& plan, merge_field field, std::optional<T>& method)
 {
     if (std::exchange(method, std::nullopt))
-        plan.dropped_fields.emplace_back(name);
+        plan.dropped_fields.push_back(field);
 }
 
 // An author may have added a sign-in method, or the author's own address, to an account that the author
@@ -238,11 +239,11 @@ void prevent_author_takeover(
     }
     if (!source_credentials.is_created_by_author || !target_credentials.has_signed_in)
         return;
-    drop_method(plan, "email", source_credentials.email);
-    drop_method(plan, "phone", source_credentials.phone);
-    drop_method(plan, "google", source_credentials.google);
+    drop_method(plan, merge_field::email, source_credentials.email);
+    drop_method(plan, merge_field::phone, source_credentials.phone);
+    drop_method(plan, merge_field::google, source_credentials.google);
     if (source_credentials.is_telegram_verified)
-        drop_method(plan, "telegram", source_credentials.telegram);
+        drop_method(plan, merge_field::telegram, source_credentials.telegram);
     // The Stepik ID moves as an unverified ID entered by the author: its results count, and it signs nobody in.
     if (std::exchange(source_credentials.is_stepik_verified, false))
         source_credentials.stepik_id_scope_course_ids = source_credentials.creator_course_ids;
@@ -251,11 +252,11 @@ void prevent_author_takeover(
 // The Stepik ID still counts for progress, but signs nobody in.
 void keep_only_telegram(merge_plan& plan, account_credentials& source_credentials)
 {
-    drop_method(plan, "email", source_credentials.email); // and with it the password
-    drop_method(plan, "phone", source_credentials.phone);
-    drop_method(plan, "google", source_credentials.google);
+    drop_method(plan, merge_field::email, source_credentials.email); // and with it the password
+    drop_method(plan, merge_field::phone, source_credentials.phone);
+    drop_method(plan, merge_field::google, source_credentials.google);
     if (std::exchange(source_credentials.is_stepik_verified, false))
-        plan.dropped_fields.emplace_back("stepik");
+        plan.dropped_fields.push_back(merge_field::stepik);
 }
 
 // What moves is left in `source_credentials`.
@@ -263,18 +264,18 @@ void plan_credential_moves(
     merge_plan& plan, const account_credentials& target_credentials, account_credentials& source_credentials)
 {
     field_merger merger(plan);
-    merger.move_or_drop("email", target_credentials.email, source_credentials.email);
-    merger.move_or_drop("stepik", target_credentials.stepik, source_credentials.stepik,
+    merger.move_or_drop(merge_field::email, target_credentials.email, source_credentials.email);
+    merger.move_or_drop(merge_field::stepik, target_credentials.stepik, source_credentials.stepik,
         !target_credentials.is_stepik_verified && source_credentials.is_stepik_verified);
-    merger.move_or_drop("telegram", target_credentials.telegram, source_credentials.telegram,
+    merger.move_or_drop(merge_field::telegram, target_credentials.telegram, source_credentials.telegram,
         !target_credentials.is_telegram_verified && source_credentials.is_telegram_verified);
-    merger.move_or_drop("google", target_credentials.google, source_credentials.google);
-    merger.move_or_drop("phone", target_credentials.phone, source_credentials.phone);
+    merger.move_or_drop(merge_field::google, target_credentials.google, source_credentials.google);
+    merger.move_or_drop(merge_field::phone, target_credentials.phone, source_credentials.phone);
     // A password moves only with its email, and never if it had a second factor, because the factor does not move.
     if (source_credentials.email && !source_credentials.has_factor)
-        merger.move_or_drop("password", target_credentials.password, source_credentials.password);
+        merger.move_or_drop(merge_field::password, target_credentials.password, source_credentials.password);
     else if (std::exchange(source_credentials.password, std::nullopt))
-        plan.dropped_fields.emplace_back("password");
+        plan.dropped_fields.push_back(merge_field::password);
 }
 
 merge_plan build_merge_plan(db::transaction& tx, const base::uuid& target, const base::uuid& source,
@@ -367,8 +368,8 @@ merge_plan merge_accounts(db::transaction& tx, const actor& by, const base::uuid
         revoke_access_code(tx, target_id);
     const auto target = audit_user_name(target_id);
     const auto other = audit_user_name(source);
-    write_audit(
-        tx, by, "user.merge", target, nullptr, {{"from", other}, {"merged_fields", out.merged_fields}});
+    write_audit(tx, by, "user.merge", target, nullptr,
+        {{"from", other}, {"merged_fields", site::json_of(out.merged_fields)}});
     write_audit(tx, by, "user.merge", other, nullptr, {{"into", target}});
     // Mark the target account as used, so that nobody can claim it as if it were new.
     if (source_credentials.has_signed_in)

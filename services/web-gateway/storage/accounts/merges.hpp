@@ -8,6 +8,7 @@
 
 #include "domain/user.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
@@ -17,12 +18,14 @@
 
 namespace coursegate::web_gateway {
 
+BOOST_DEFINE_ENUM_CLASS(merge_field, email, stepik, telegram, google, phone, password)
+
 struct merge_plan
 {
     user target;
     user source;
-    std::vector<std::string> merged_fields;  // "email", "stepik", "telegram", "google", "phone", "password"
-    std::vector<std::string> dropped_fields; // the same names: both accounts have one, or it becomes invalid
+    std::vector<merge_field> merged_fields;
+    std::vector<merge_field> dropped_fields; // both accounts have one, or it becomes invalid
     int lessons_unlocked = 0;                // only in the source account
     int lessons_locked = 0;                  // by staff in the source account
     int sessions = 0;                        // of the source account; they end

@@ -1,5 +1,6 @@
 #include "storage/accounts/ownership_verification.hpp"
 
+#include "domain/sign_in/step_up_policy.hpp"
 #include "storage/accounts/access_codes.hpp"
 #include "storage/accounts/email_verification.hpp"
 #include "storage/accounts/identities.hpp"
@@ -32,12 +33,12 @@ struct ownership
     std::optional<base::time_point> email_verified_at{};
     bool has_owner = false; // somebody has verified something for the account
     bool has_role = false;
-    bool is_by_staff = false;               // staff made the account
-    bool is_by_author = false;              // an author did
-    bool has_other_authors_courses = false; // there are courses here that are not that author's
-    std::string signed_in_by; // the method by which the session began; empty: there is no session
-    std::optional<base::time_point> since{};   // when it began
-    std::optional<std::string> delegated_by{}; // the author who issued the session or the link
+    bool is_by_staff = false;                   // staff made the account
+    bool is_by_author = false;                  // an author did
+    bool has_other_authors_courses = false;     // there are courses here that are not that author's
+    std::optional<sign_in_kind> signed_in_by{}; // empty: there is no session
+    std::optional<base::time_point> since{};    // when it began
+    std::optional<std::string> delegated_by{};  // the author who issued the session or the link
 };
 BOOST_DESCRIBE_STRUCT(ownership, (),
     (email, email_verified_at, has_owner, has_role, is_by_staff, is_by_author, has_other_authors_courses,
@@ -50,7 +51,7 @@ constexpr db::statement select_ownership{"accounts.select_ownership", R"(
       coalesce(u.created_by, '') not like 'sign-in/%' as is_by_staff, accounts.acts_as_author(u.created_by) as is_by_author,
       exists (select from catalog.courses c where not exists (select from accounts.user_roles r
         where 'user/' || r.user_id = u.created_by and r.course_id = c.course_id)) as has_other_authors_courses,
-      case when s.signed_in_by in ('mini_app', 'bot_link') then 'telegram' else coalesce(s.signed_in_by, '') end as signed_in_by,
+      s.signed_in_by,
       s.created_at as since, coalesce(s.delegated_by, case when accounts.is_only_author($3) then $3 end) as delegated_by
     from accounts.users u left join accounts.sessions s on s.session_id = $2 and s.user_id = u.id
     where u.id = $1 and u.deleted_at is null)"};
@@ -100,7 +101,7 @@ constexpr db::statement select_session_issuer{"accounts.select_session_issuer",
 
 bool is_staff_issued(const ownership& before, const ownership_proof& proof)
 {
-    return before.signed_in_by == "code" || before.signed_in_by == "staff_link" || proof.issued_by;
+    return is_issued_by_staff(before.signed_in_by) || proof.issued_by;
 }
 
 // Whether the sign-in methods that the account has may be an author's and not this person's.
@@ -109,8 +110,7 @@ bool author_may_have_access(const ownership& before, const ownership_proof& proo
     if (before.delegated_by)
         return true;
     // A verified Stepik ID exposes every course of its owner, however the owner signed in.
-    const bool widens =
-        proof.method == name_of(identity_provider::stepik) && before.has_other_authors_courses;
+    const bool widens = proof.method == proof_method::stepik && before.has_other_authors_courses;
     return before.is_by_author && !proof.is_by_own_link &&
            (!before.has_owner || is_staff_issued(before, proof) || widens);
 }
@@ -132,7 +132,7 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
     const auto since = before.delegated_by ? std::nullopt : before.since;
     std::vector<std::string> ended;
     const auto end = [&](const char* method, const db::statement& statement) {
-        if (before.signed_in_by != method && proof.method != method &&
+        if (sign_in_method_name(before.signed_in_by) != method && base::name_of(proof.method) != method &&
             tx.exec(statement, user_id, since).affected_rows() > 0)
             ended.emplace_back(method);
     };
@@ -141,7 +141,7 @@ std::vector<std::string> revoke_earlier_methods(db::transaction& tx, const actor
     end("stepik", end_stepik);
     end("password", end_password);
     end("api_keys", end_keys);
-    if (before.delegated_by && proof.method != name_of(identity_provider::stepik))
+    if (before.delegated_by && proof.method != proof_method::stepik)
         for (const auto& r : tx.exec(restrict_delegated_stepik_id, user_id, *before.delegated_by))
             publish_account_linked(tx, by, user_id, db::get<std::int64_t>(r, "stepik_user_id"));
     if (!displaces_owner && !ended.empty())
@@ -176,7 +176,7 @@ void revoke_third_party_access(db::transaction& tx, const actor& by, const base:
         revoke_secret_links(tx, user_id);
     if ((is_first && before.is_by_staff) || !ended.empty() || sessions > 0)
         write_audit(tx, by, "identity.claim", audit_user_name(user_id), nullptr,
-            {{"method", proof.method}, {"ended", ended}, {"sessions_ended", sessions}});
+            {{"method", base::name_of(proof.method)}, {"ended", ended}, {"sessions_ended", sessions}});
 }
 
 void claim_email_address(db::transaction& tx, const actor& by, const base::uuid& user_id,
@@ -204,14 +204,14 @@ void apply_ownership_proof(
     lock_user_row(tx, user_id); // so that the next statement sees a sign-in or a change that was under way
     const auto before =
         db::read_first<ownership>(tx.exec(select_ownership, user_id, proof.session_id, proof.issued_by));
-    if (!before || (proof.method == password_method && !before->delegated_by))
+    if (!before || (proof.method == proof_method::password && !before->delegated_by))
         return;
     const auto is_own = [&](const std::string& email) {
         return base::to_lower(email) == base::to_lower(before->email);
     };
     const bool names_email = std::ranges::any_of(proof.emails, is_own);
-    const bool is_repeated =
-        proof.is_repeated || (proof.method == email_method && names_email && before->email_verified_at);
+    const bool is_repeated = proof.is_repeated || (proof.method == proof_method::email_code && names_email &&
+                                                      before->email_verified_at);
     if (!is_repeated)
         revoke_access_code(tx, user_id);
     if (is_repeated || before->has_role) {
@@ -232,7 +232,7 @@ void apply_ownership_proof(
 void apply_email_proof(db::transaction& tx, const actor& by, const base::uuid& user_id)
 {
     ownership_proof proof;
-    proof.method = email_method;
+    proof.method = proof_method::email_code;
     proof.emails = {find_user(tx, user_id).value().email};
     apply_ownership_proof(tx, by, user_id, proof);
 }

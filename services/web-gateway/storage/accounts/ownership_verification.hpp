@@ -8,25 +8,23 @@
 
 #include "domain/site_namespace.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
 
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace coursegate::web_gateway {
 
-// Verification methods that are not identity providers.
-inline constexpr std::string_view email_method = "email_code";
-// Proves nothing, but a person who sets a password in a delegated session has the account alone from then on.
-inline constexpr std::string_view password_method = "password";
+// `password` proves nothing, but a person who sets one in a delegated session has the account alone from then on.
+BOOST_DEFINE_ENUM_CLASS(proof_method, email_code, password, google, telegram, stepik)
 
 struct ownership_proof
 {
-    std::string method{};              // "stepik", "google", "telegram", email_method or password_method
+    proof_method method{};
     std::vector<std::string> emails{}; // the addresses that it proves
     bool changes_email = false;        // the account gets the first of `emails`
     bool is_repeated = false;          // the account has had this very identity before

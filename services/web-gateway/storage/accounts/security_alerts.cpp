@@ -61,7 +61,7 @@ bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys
     const auto& row = rows[0];
     if (const auto email = db::get_optional<std::string>(row, "email"); email && mails)
         queue_account_email(tx, keys, db::get<base::uuid>(row, "user_id"),
-            std::string(security_alert_email_kind), base::secret(db::get<std::string>(row, "changes")), email,
+            account_email_kind::ways_in_changed, base::secret(db::get<std::string>(row, "changes")), email,
             db::get<std::string>(row, "language"));
     tx.exec(clear_address, db::get<base::uuid>(row, "notification_id"));
     return true;

@@ -29,8 +29,7 @@ void queue_security_alert(db::transaction& tx, const base::uuid& user_id, securi
 // the notification is due again; after COMMIT the email or the bot's view has it.
 bool dispatch_next_security_alert(db::transaction& tx, const base::keyring& keys, bool mails);
 
-// An email of this kind carries the changes encrypted; parse_security_changes turns them into sentences.
-inline constexpr std::string_view security_alert_email_kind = "ways_in_changed";
+// An email of the kind `ways_in_changed` carries the changes encrypted. This turns them into sentences.
 std::vector<input::error_message> parse_security_changes(std::string_view message);
 
 // Deletes up to `limit` notifications that were sent over a day ago; returns how many.

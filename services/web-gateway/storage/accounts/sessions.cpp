@@ -112,8 +112,8 @@ active_session read_active_session(const pqxx::row& row)
 
 void start_session(db::transaction& tx, const actor& by, const new_session& session)
 {
-    nlohmann::json after{
-        {"session_id", base::to_string(session.session_id)}, {"signed_in_by", session.signed_in_by}};
+    nlohmann::json after{{"session_id", base::to_string(session.session_id)},
+        {"signed_in_by", base::name_of(session.signed_in_by)}};
     if (session.replaces) {
         const auto gone = tx.exec(delete_by_token, db::bytea_param(*session.replaces));
         if (!gone.empty())

@@ -12,6 +12,7 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
+#include "coursegate/site/visitor.hpp"
 
 #include <optional>
 #include <string>
@@ -24,7 +25,7 @@ struct new_session
     base::uuid session_id{};
     std::string token_hash; // 32 raw bytes
     base::uuid user_id{};
-    std::string signed_in_by; // "code"
+    sign_in_kind signed_in_by{};
     std::string user_agent;
     std::string address;
     // The token hash of this browser's previous session, of any user. That session ends, so a token never
@@ -48,7 +49,7 @@ void start_session(db::transaction& tx, const actor& by, const new_session& sess
 struct active_session : authenticated_user
 {
     base::uuid session_id{};
-    std::string signed_in_by;
+    sign_in_kind signed_in_by{};
     base::time_point created_at{};
     std::optional<base::time_point>
         second_factor_verified_at{}; // when the second factor was given in this session
@@ -74,7 +75,7 @@ void set_time_zone_if_missing(
 struct listed_session
 {
     base::uuid session_id{};
-    std::string signed_in_by;
+    sign_in_kind signed_in_by{};
     base::time_point created_at{};
     base::time_point last_seen_at{};
     base::time_point expires_at{};

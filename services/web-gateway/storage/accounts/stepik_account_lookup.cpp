@@ -125,7 +125,7 @@ void apply_stepik_proof(
     db::transaction& tx, const actor& by, const base::uuid& id, const stepik_account& stepik_user)
 {
     ownership_proof proof;
-    proof.method = name_of(identity_provider::stepik);
+    proof.method = proof_method::stepik;
     proof.emails = stepik_user.emails;
     apply_ownership_proof(tx, by, id, proof);
 }

@@ -28,14 +28,15 @@ constexpr db::statement delete_rule{"catalog.delete_rule",
 
 nlohmann::json audit_snapshot(const access_rule& rule)
 {
-    nlohmann::json out{{"scope", rule.scope}, {"scope_id", rule.scope_id}, {"rule", to_string(rule.rule)}};
+    nlohmann::json out{
+        {"scope", base::name_of(rule.scope)}, {"scope_id", rule.scope_id}, {"rule", to_string(rule.rule)}};
     if (rule.days)
         out["days"] = *rule.days;
     return out;
 }
 
 void publish_rule_changed(
-    db::transaction& tx, const actor& by, const course& course, const std::string& scope, std::int64_t id)
+    db::transaction& tx, const actor& by, const course& course, rule_scope scope, std::int64_t id)
 {
     events::access_rule_changed changed;
     changed.course_id = course.id;
@@ -44,10 +45,12 @@ void publish_rule_changed(
     outbox::add(tx, service_name, changed, cause_of(by));
 }
 
-std::string rule_audit_target(const course& course, const std::string& scope, std::int64_t scope_id)
+std::string rule_audit_target(const course& course, rule_scope scope, std::int64_t scope_id)
 {
     const auto out = "course/" + std::to_string(course.id) + "/rule";
-    return scope == "course" ? out : out + "/" + scope + "/" + std::to_string(scope_id);
+    return scope == rule_scope::course
+               ? out
+               : out + "/" + std::string(base::name_of(scope)) + "/" + std::to_string(scope_id);
 }
 
 } // namespace
@@ -55,10 +58,10 @@ std::string rule_audit_target(const course& course, const std::string& scope, st
 void put_rule(db::transaction& tx, const actor& by, const course& course, const access_rule& rule)
 {
     lock_course(tx, course.id);
-    if (rule.scope != "course") {
+    if (rule.scope != rule_scope::course) {
         const auto media = load_media_catalog(tx, course);
         require_structure(tx, media, course, "course_id");
-        const bool is_module = rule.scope == "module";
+        const bool is_module = rule.scope == rule_scope::module;
         const bool exists =
             std::any_of(media.structure.begin(), media.structure.end(), [&](const lesson& lesson) {
                 return !lesson.is_removed && (is_module ? lesson.module_id : lesson.id) == rule.scope_id;
@@ -66,7 +69,9 @@ void put_rule(db::transaction& tx, const actor& by, const course& course, const 
         if (!exists)
             throw request_error(error_kind::not_found,
                 is_module ? slug::module_not_found : slug::lesson_not_found,
-                "The course has no " + rule.scope + " " + std::to_string(rule.scope_id) + ".", "scope_id");
+                "The course has no " + std::string(base::name_of(rule.scope)) + " " +
+                    std::to_string(rule.scope_id) + ".",
+                "scope_id");
     }
     const auto rules = load_access_rules(tx, course.id);
     const auto before = std::find_if(rules.begin(), rules.end(),
@@ -79,8 +84,8 @@ void put_rule(db::transaction& tx, const actor& by, const course& course, const 
     publish_rule_changed(tx, by, course, rule.scope, rule.scope_id);
 }
 
-void remove_rule(db::transaction& tx, const actor& by, const course& course, const std::string& scope,
-    std::int64_t scope_id)
+void remove_rule(
+    db::transaction& tx, const actor& by, const course& course, rule_scope scope, std::int64_t scope_id)
 {
     lock_course(tx, course.id);
     const auto rules = load_access_rules(tx, course.id);
@@ -88,7 +93,7 @@ void remove_rule(db::transaction& tx, const actor& by, const course& course, con
         [&](const access_rule& rule) { return rule.scope == scope && rule.scope_id == scope_id; });
     if (before == rules.end())
         throw request_error(error_kind::not_found, slug::rule_not_found, "No rule is set for this scope.",
-            scope == "course" ? "scope" : "scope_id");
+            scope == rule_scope::course ? "scope" : "scope_id");
     tx.exec(delete_rule, course.id, scope, scope_id);
     write_audit(
         tx, by, "rule.remove", rule_audit_target(course, scope, scope_id), audit_snapshot(*before), nullptr);

@@ -8,7 +8,7 @@
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
 
-#include <string>
+#include <cstdint>
 
 namespace coursegate::web_gateway {
 
@@ -16,7 +16,7 @@ namespace coursegate::web_gateway {
 void put_rule(db::transaction& tx, const actor& by, const course& course, const access_rule& rule);
 
 // Throws `request_error`: rule_not_found (scope, or scope_id).
-void remove_rule(db::transaction& tx, const actor& by, const course& course, const std::string& scope,
-    std::int64_t scope_id);
+void remove_rule(
+    db::transaction& tx, const actor& by, const course& course, rule_scope scope, std::int64_t scope_id);
 
 } // namespace coursegate::web_gateway

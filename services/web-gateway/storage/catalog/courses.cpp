@@ -132,7 +132,7 @@ nlohmann::json audit_snapshot(const course_with_keys& stored)
 {
     const auto& course = stored.course;
     nlohmann::json out{{"title", course.title}, {"state", base::name_of(course.state)},
-        {"source", course.source}, {"stepik_client_id", course.stepik_client_id}};
+        {"source", base::name_of(course.source)}, {"stepik_client_id", course.stepik_client_id}};
     out["sweep_interval_seconds"] =
         course.sweep_interval_seconds ? nlohmann::json(*course.sweep_interval_seconds) : nlohmann::json();
     out["default_subscription"] =
@@ -147,7 +147,7 @@ nlohmann::json audit_snapshot(const course_with_keys& stored)
 
 // Applies the settings to the stored course. Unchanged keys keep their ciphertext.
 course_with_keys apply_settings(const base::keyring& keys, const course_with_keys& before,
-    const course_settings& desired, const std::string& source)
+    const course_settings& desired, course_source source)
 {
     auto out = before;
     auto& course = out.course;
@@ -244,7 +244,7 @@ const db::due_condition course_access_has_ended{std::chrono::seconds(1), R"(
     exists (select from catalog.courses where access_until <= now() and published_access_expiry is distinct from access_until))"};
 
 put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const course_settings& desired, const std::string& source, bool dry_run)
+    const course_settings& desired, course_source source, bool dry_run)
 {
     auto before = load_course_for_update(tx, desired.id);
     if (!before) {

@@ -32,13 +32,13 @@ struct put_course_result
         students_outlasting{}; // those whose own dates are later than that earlier end
 };
 
-// Creates or changes a course. `source` is who gives its keys: "admin" or "environment". A changed key, subscription,
+// Creates or changes a course. `source` is who gives its keys. A changed key, subscription,
 // end, sweep interval or state emits course_connected; a title or a contact alone does not. Throws `request_error`:
 // missing_field for a new course without Stepik's keys, or for a new client id without its secret; invalid_value of
 // students_losing_access if an earlier end affects more people than the request confirms. With `dry_run` it returns the
 // result and writes nothing.
 put_course_result put_course(db::transaction& tx, const base::keyring& keys, const actor& by,
-    const course_settings& desired, const std::string& source, bool dry_run = false);
+    const course_settings& desired, course_source source, bool dry_run = false);
 
 // Archiving also pauses the course, and restoring resumes it. Throws `request_error`: course_not_found.
 course set_archived(db::transaction& tx, const actor& by, std::int64_t course_id, bool is_archived);

@@ -13,7 +13,7 @@ namespace coursegate::web_gateway {
 struct lesson_problem
 {
     std::int64_t lesson_id = 0;
-    std::string kind;          // as in catalog.lesson_problems
+    std::string kind;          // a kind of problem that slice.json declares
     std::int64_t students = 0; // who have earned the video
 };
 

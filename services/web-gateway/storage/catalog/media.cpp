@@ -83,7 +83,7 @@ std::string lesson_target(std::int64_t course_id, std::int64_t lesson_id)
 }
 
 constexpr db::statement select_kinds{"catalog.select_kinds",
-    "select subscription_code, coalesce(kind, '') as kind, is_created from catalog.subscriptions where course_id = $1"};
+    "select subscription_code, kind, is_created from catalog.subscriptions where course_id = $1"};
 
 constexpr db::statement insert_subscriptions{"catalog.insert_subscriptions",
     "insert into catalog.subscriptions (course_id, subscription_code) select $1, unnest($2::text[])"
@@ -139,7 +139,7 @@ media_catalog load_media_catalog(db::transaction& tx, const courses::course& cou
     out.existing = load_course_media(tx, course.id);
     for (const auto& row : tx.exec(select_kinds, course.id)) {
         const auto code = db::get<std::string>(row, "subscription_code");
-        out.kinds.emplace(code, db::get<std::string>(row, "kind"));
+        out.kinds.emplace(code, db::get_optional<subscription_type>(row, "kind"));
         if (db::get<bool>(row, "is_created"))
             out.created_subscriptions.insert(code);
     }
@@ -222,7 +222,7 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& course,
 }
 
 bool put_subscription(db::transaction& tx, const actor& by, const course& course, const std::string& code,
-    const std::string& kind)
+    subscription_type kind)
 {
     lock_course(tx, course.id);
     const auto media = load_media_catalog(tx, course);
@@ -231,10 +231,10 @@ bool put_subscription(db::transaction& tx, const actor& by, const course& course
     if (!is_new && before->second == kind)
         return false;
     tx.exec(upsert_subscription, course.id, code, kind);
-    const bool had_type = !is_new && !before->second.empty();
+    const bool had_type = !is_new && before->second.has_value();
     write_audit(tx, by, "subscription.set", "course/" + std::to_string(course.id) + "/subscription/" + code,
-        had_type ? nlohmann::json{{"kind", before->second}} : nlohmann::json(),
-        nlohmann::json{{"kind", kind}});
+        had_type ? nlohmann::json{{"kind", std::string(base::name_of(*before->second))}} : nlohmann::json(),
+        nlohmann::json{{"kind", std::string(base::name_of(kind))}});
     events::lesson_media_changed changed;
     changed.course_id = course.id;
     changed.lesson_ids =

@@ -40,7 +40,7 @@ media_plan put_media(db::transaction& tx, const actor& by, const course& course,
 // Stores the type, and emits lesson_media_changed for its lessons if that is a change. Returns true when the
 // subscription is new.
 bool put_subscription(db::transaction& tx, const actor& by, const course& course, const std::string& code,
-    const std::string& kind);
+    subscription_type kind);
 
 // Stops the lesson's replaced videos at once, even for students who do not have the new ones yet.
 void remove_previous_videos(

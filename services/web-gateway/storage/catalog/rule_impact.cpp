@@ -45,7 +45,7 @@ rule_times load_rule_times(db::transaction& tx, std::int64_t course_id)
 {
     rule_times out;
     for (const auto& r : tx.exec(select_rule_times, course_id))
-        out[{db::get<std::string>(r, "scope"), db::get<std::int64_t>(r, "scope_id")}] =
+        out[{db::get<rule_scope>(r, "scope"), db::get<std::int64_t>(r, "scope_id")}] =
             db::get<base::time_point>(r, "set_at");
     return out;
 }

@@ -75,7 +75,7 @@ subscription_status subscription_status_of(db::transaction& tx, std::int64_t cou
 void apply_subscription_change(
     db::transaction& tx, const actor& by, const course& course, const subscription_change& change)
 {
-    put_subscription(tx, by, course, change.code, "single");
+    put_subscription(tx, by, course, change.code, subscription_type::single);
     std::vector<std::string> videos;
     videos.reserve(change.videos.size());
     for (const auto& m : change.videos)

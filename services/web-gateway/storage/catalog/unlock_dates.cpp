@@ -28,7 +28,8 @@ constexpr db::statement insert_unlock_date{"catalog.insert_unlock_date",
 
 void add_audited_date(nlohmann::json& out, const unlock_date_entry& date)
 {
-    out[date.scope + "/" + std::to_string(date.scope_id)] = base::to_iso8601(date.not_before);
+    out[std::string(base::name_of(date.scope)) + "/" + std::to_string(date.scope_id)] =
+        base::to_iso8601(date.not_before);
 }
 
 } // namespace
@@ -59,7 +60,7 @@ void put_unlock_dates(
     write_audit(tx, by, "course.unlock_dates", "course/" + std::to_string(course_id), removed, added);
     events::access_rule_changed changed;
     changed.course_id = course_id;
-    changed.scope = "course";
+    changed.scope = rule_scope::course;
     changed.scope_id = course_id;
     outbox::add(tx, service_name, changed, cause_of(by));
 }

@@ -96,7 +96,7 @@ std::optional<course_transfer> find_transfer(
 std::string_view transfer_obstacle(
     db::transaction& tx, std::int64_t course_id, const std::optional<base::uuid>& author_id)
 {
-    if (require_course(tx, course_id, "course_id").source == "environment")
+    if (require_course(tx, course_id, "course_id").source == course_source::environment)
         return msg(
             "This course cannot be transferred, because its API keys are set in the server configuration.");
     const auto found = tx.exec(select_transfer_obstacles, course_id, author_id);
@@ -113,8 +113,9 @@ std::vector<std::string> slices_with_obstacle(
     db::transaction& tx, std::int64_t course_id, std::string_view obstacle)
 {
     std::vector<std::string> reasons;
+    // Only an administrator can remove shop_access.
     for (const auto& [reason, text] : obstacle_texts)
-        if (text == obstacle && reason != "shop_access") // only an administrator can remove that one
+        if (text == obstacle && reason != "shop_access") // open set
             reasons.emplace_back(reason);
     if (reasons.empty())
         return {};

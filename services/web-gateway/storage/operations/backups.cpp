@@ -19,7 +19,7 @@ std::vector<backup_state> load_backup_status(db::transaction& tx)
     std::vector<backup_state> out;
     for (const auto& r : tx.exec(select_backups))
         out.push_back(
-            {db::get<std::string>(r, "kind"), db::get<double>(r, "age"), db::get<bool>(r, "has_failed")});
+            {db::get<backup_kind>(r, "kind"), db::get<double>(r, "age"), db::get<bool>(r, "has_failed")});
     return out;
 }
 

@@ -1,16 +1,19 @@
 // accounts.backups: what `coursegate-ctl backup` has noted.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/pool.hpp"
 
-#include <string>
 #include <vector>
 
 namespace coursegate::web_gateway {
 
+// Column: accounts.backups.kind.
+BOOST_DEFINE_ENUM_CLASS(backup_kind, backup, proof, archive)
+
 struct backup_state
 {
-    std::string kind; // "backup", "proof", "archive"
+    backup_kind kind{};
     double age_seconds =
         0; // of the last success; 1e9: there was none. Of the archive: how long it has been stuck
     bool has_failed = false;

@@ -7,9 +7,9 @@
 namespace coursegate::web_gateway {
 
 BOOST_DESCRIBE_STRUCT(live_grant, (),
-    (grant_id, user_id, email, course_id, course_title, lesson_id, lesson_title, state, provider_reason,
-        revoke_reason, earliest_passed_at, seen_at, queued_at, requested_at, confirmed_at, notified_at,
-        updated_at, is_video_broken))
+    (grant_id, user_id, email, course_id, course_title, lesson_id, lesson_title, state, cause, priority,
+        provider_reason, revoke_reason, earliest_passed_at, seen_at, queued_at, requested_at, confirmed_at,
+        notified_at, updated_at, is_video_broken))
 BOOST_DESCRIBE_STRUCT(latency_percentiles, (), (bar, count, is_sample, p50, p95, p99))
 
 namespace {
@@ -67,18 +67,6 @@ constexpr db::statement select_unlock_times{"access.select_unlock_times", R"(
     from took group by grouping sets ((), (bar)) having count(*) > 0 order by 1)",
     db::keep_plan({2, 3, 4})};
 
-std::vector<live_grant> read_grants(const pqxx::result& rows)
-{
-    std::vector<live_grant> out;
-    for (const auto& row : rows) {
-        auto grant = db::read<live_grant>(row);
-        grant.cause = db::get_optional<std::string>(row, "cause").value_or("");
-        grant.priority = db::get_optional<std::string>(row, "priority").value_or("");
-        out.push_back(std::move(grant));
-    }
-    return out;
-}
-
 } // namespace
 
 std::vector<live_grant> find_grants(
@@ -86,8 +74,9 @@ std::vector<live_grant> find_grants(
 {
     if (filter.student)
         set_search_timeout(tx);
-    return read_grants(tx.exec(select_live_grants, filter.visible_courses, filter.course_id, filter.lesson_id,
-        filter.student, filter.state, filter.cause, filter.from, filter.to, before, limit, std::nullopt));
+    return db::read_all<live_grant>(
+        tx.exec(select_live_grants, filter.visible_courses, filter.course_id, filter.lesson_id,
+            filter.student, filter.state, filter.cause, filter.from, filter.to, before, limit, std::nullopt));
 }
 
 std::vector<live_grant> find_affected_grants(
@@ -109,8 +98,8 @@ std::vector<live_grant> find_affected_grants(
     const auto ids = db::column<base::uuid>(tx.exec(select_affected, affected.ids, courses, lessons, students,
                                                 notified_users, notified_courses, notified_lessons),
         "grant_id");
-    return read_grants(tx.exec(select_live_grants, filter.visible_courses, filter.course_id, filter.lesson_id,
-        filter.student, filter.state, filter.cause, filter.from, filter.to, std::nullopt,
+    return db::read_all<live_grant>(tx.exec(select_live_grants, filter.visible_courses, filter.course_id,
+        filter.lesson_id, filter.student, filter.state, filter.cause, filter.from, filter.to, std::nullopt,
         static_cast<int>(ids.size()), ids));
 }
 

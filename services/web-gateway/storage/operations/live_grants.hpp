@@ -7,6 +7,7 @@
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -25,8 +26,8 @@ struct live_grant
     std::int64_t lesson_id = 0;
     std::string lesson_title;
     grant_state state = grant_state::pending;
-    std::string cause;
-    std::string priority;
+    std::optional<events::grant_cause> cause{};
+    std::optional<events::call_priority> priority{};
     std::optional<std::string> provider_reason{};
     std::optional<std::string> revoke_reason{};
     std::optional<base::time_point> earliest_passed_at{}; // the pass happened after this time
@@ -47,7 +48,7 @@ struct live_filter
     std::optional<std::int64_t> lesson_id{};
     std::optional<std::string> student{}; // part of email or name, or the Stepik id
     std::optional<grant_state> state{};
-    std::optional<std::string> cause{};
+    std::optional<events::grant_cause> cause{};
     std::optional<base::time_point> from{}; // confirmed at or after this
     std::optional<base::time_point> to{};   // confirmed before this
 };

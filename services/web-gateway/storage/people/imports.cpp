@@ -26,8 +26,8 @@ BOOST_DESCRIBE_STRUCT(import_view, (),
     (import_id, file_name, unused_columns, used_headings, used_fields, encoding, separator, state, created_at,
         total, waiting, created, known, fills, filled, refused, people, linked))
 BOOST_DESCRIBE_STRUCT(new_user, (), (email, first_name, last_name, stepik_user_id, phone, locale))
-BOOST_DESCRIBE_STRUCT(import_row, (),
-    (line, email, first_name, last_name, outcome, fills, link_status, user_id, access_effect, identities))
+BOOST_DESCRIBE_STRUCT(
+    import_row, (), (line, email, first_name, last_name, outcome, fills, link_status, user_id, identities))
 
 namespace {
 
@@ -295,7 +295,7 @@ void save_legacy_rows(db::transaction& tx, const existing_accounts& existing, co
         const auto& legacy = upload.legacy_rows.at(student.line);
         lines.push_back(student.line);
         ends.push_back(legacy.access_until ? base::to_iso8601(*legacy.access_until) : "");
-        effects.emplace_back(plan_row_access(existing, upload, student).effect);
+        effects.emplace_back(base::name_of(plan_row_access(existing, upload, student).effect));
         telegram_ids.push_back(legacy.telegram_id);
         google_subs.push_back(legacy.google_sub);
     }
@@ -467,6 +467,7 @@ std::vector<import_row> list_import_rows(db::transaction& tx, const base::keyrin
              filter.is_unlinked, filter.has_warnings_first))
     {
         auto item = db::read<import_row>(row);
+        item.access_effect = base::find_enum<import_effect>(db::get<std::string>(row, "access_effect"));
         // In the list of unlinked students, the state of the link matters more than what was left out.
         if (auto column = db::get<std::string>(row, "error_column"); !column.empty() && !filter.is_unlinked)
             item.error = row_error{std::move(column), db::get<std::string>(row, "error_reason"),

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "domain/people/import_table.hpp"
+#include "domain/people/imported_access.hpp"
 
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/enums.hpp"
@@ -143,8 +144,8 @@ struct import_row
     std::optional<stepik_link_status> link_status{};
     std::optional<base::uuid> user_id{};          // set for the same accounts
     std::optional<base::secret> generated_code{}; // the generated code, if the table had none
-    std::string access_effect{};           // the expected imported_access::effect; empty without a course
-    std::vector<std::string> identities{}; // the providers whose IDs are to be linked
+    std::optional<import_effect> access_effect{}; // the expected one; none without a course
+    std::vector<std::string> identities{};        // the providers whose IDs are to be linked
 };
 struct import_row_filter
 {

@@ -8,7 +8,7 @@
 namespace coursegate::web_gateway {
 namespace {
 
-// An author reads the outcome, so only the author's own accounts make it "unclear". An ID that was unlinked from the
+// An author reads the outcome, so only the author's own accounts make it stepik_match_outcome::unclear. An ID that was unlinked from the
 // account stays unlinked.
 constexpr db::statement select_found{"accounts.select_found", R"(
     select exists (select 1 from accounts.users o where o.stepik_user_id = $2) as is_taken,
@@ -34,25 +34,26 @@ constexpr db::statement select_waiting_newcomer{"accounts.select_waiting_newcome
     where u.id = $1 and (u.telegram_verified_at is not null or exists (select from accounts.sessions where user_id = $1))
       and not exists (select from accounts.v_user_enrollments where user_id = $1 and course_id = $2))"};
 
-std::string match_outcome(const pqxx::row& account)
+stepik_match_outcome match_outcome(const pqxx::row& account)
 {
     if (db::get<bool>(account, "is_taken"))
-        return "linked_to_other_user";
-    return db::get<bool>(account, "is_part_of_another") ? "unclear" : "linked";
+        return stepik_match_outcome::linked_to_other_user;
+    return db::get<bool>(account, "is_part_of_another") ? stepik_match_outcome::unclear
+                                                        : stepik_match_outcome::linked;
 }
 
 } // namespace
 
-std::string apply_stepik_match(db::transaction& tx, const events::stepik_account_found& found)
+stepik_match_outcome apply_stepik_match(db::transaction& tx, const events::stepik_account_found& found)
 {
     const auto accounts =
         tx.exec(select_found, found.user_id, found.stepik_user_id, found.account_updated_at, found.course_id);
     if (accounts.empty())
-        return "";
+        return stepik_match_outcome::obsolete;
     if (!db::get<bool>(accounts[0], "is_written_down"))
-        return "unwritten";
+        return stepik_match_outcome::unwritten;
     const auto outcome = match_outcome(accounts[0]);
-    if (outcome == "linked") {
+    if (outcome == stepik_match_outcome::linked) {
         actor by;
         by.principal = "stepik-sync";
         by.reason = "matched by email among the students of course " + std::to_string(found.course_id);

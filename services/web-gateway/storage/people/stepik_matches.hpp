@@ -5,17 +5,25 @@
 // several people, or not exactly. An account in neither has not been looked up yet.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/stepik_account_found.hpp"
 
-#include <string>
-
 namespace coursegate::web_gateway {
 
+// The first three are stored in stepik_matches.outcome. With the others nothing is stored.
+enum class stepik_match_outcome
+{
+    linked,
+    linked_to_other_user,
+    unclear,   // another account's email contains this one: Stepik may have found that person
+    obsolete,  // the account is already linked, or was changed or deleted since its email was read
+    unwritten, // learning.v_email_lookups has no such match: an event alone links nobody
+};
+BOOST_DESCRIBE_ENUM(stepik_match_outcome, linked, linked_to_other_user, unclear, obsolete, unwritten)
+
 // Links the account to the student who was found, with an audit row and an event, or stores why not. An existing link
-// is never changed, on either side. Idempotent. Returns stepik_matches.outcome. Returns empty and stores nothing if the
-// account is already linked, or was changed or deleted since its email was read. Returns "unwritten" and does nothing
-// if learning.v_email_lookups has no such match: an event alone links nobody.
-std::string apply_stepik_match(db::transaction& tx, const events::stepik_account_found& found);
+// is never changed, on either side. Idempotent.
+stepik_match_outcome apply_stepik_match(db::transaction& tx, const events::stepik_account_found& found);
 
 } // namespace coursegate::web_gateway

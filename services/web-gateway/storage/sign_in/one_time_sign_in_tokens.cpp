@@ -86,7 +86,7 @@ std::optional<base::time_point> save_sign_in_link(
     if (inserted.empty())
         return std::nullopt;
     write_audit(tx, by, "sign_in_link.create", audit_user_name(link.user_id), nullptr,
-        {{"signs_in_by", link.signed_in_by}});
+        {{"signs_in_by", base::name_of(link.signed_in_by)}});
     return db::get<base::time_point>(inserted[0], "expires_at");
 }
 
@@ -99,7 +99,7 @@ void publish_sign_in_link_issued(db::transaction& tx, const actor& by, const bas
 
 void save_emailed_link(db::transaction& tx, const base::uuid& user_id, const std::string& token_hash)
 {
-    tx.exec(insert_sign_in_link, db::bytea_param(token_hash), user_id, std::string("mail_link"),
+    tx.exec(insert_sign_in_link, db::bytea_param(token_hash), user_id, sign_in_kind::mail_link,
         static_cast<int>(mailed_link_ttl.count()), std::nullopt);
 }
 
@@ -116,7 +116,7 @@ std::optional<sign_in_link> consume_sign_in_link(db::transaction& tx, const std:
     sign_in_link out;
     out.token_hash = token_hash;
     out.user_id = db::get<base::uuid>(used[0], "user_id");
-    out.signed_in_by = db::get<std::string>(used[0], "signed_in_by");
+    out.signed_in_by = db::get<sign_in_kind>(used[0], "signed_in_by");
     out.issued_by = db::get_optional<std::string>(used[0], "issued_by");
     return out;
 }

@@ -9,6 +9,7 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/site/actor.hpp"
+#include "coursegate/site/visitor.hpp"
 
 #include <chrono>
 #include <optional>
@@ -41,7 +42,7 @@ struct sign_in_link
 {
     std::string token_hash; // 32 raw bytes
     base::uuid user_id{};
-    std::string signed_in_by; // "bot_link", "telegram", "staff_link", "mail_link"
+    sign_in_kind signed_in_by = sign_in_kind::staff_link; // or bot_link, mail_link, telegram
     std::chrono::minutes ttl = link_ttl;
     std::optional<std::string> issued_by{}; // set by consume_sign_in_link: who made a "staff_link"
 };

@@ -27,7 +27,7 @@ std::optional<offer_on_sale> find_offer(db::transaction& tx, const base::uuid& p
     for (const auto& row : rows)
         if (const auto currency = db::get_optional<std::string>(row, "currency")) {
             out.prices[*currency] = db::get<std::int64_t>(row, "amount");
-            if (const auto term = db::get_optional<std::string>(row, "renewal_term"))
+            if (const auto term = db::get_optional<renewal_term>(row, "renewal_term"))
                 out.renewal_terms[*currency] = *term;
         }
     return out;

@@ -1,6 +1,7 @@
 // The product details shown on the sign-in page.
 #pragma once
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -12,12 +13,18 @@
 
 namespace coursegate::web_gateway {
 
+BOOST_DEFINE_ENUM_CLASS(renewal_term, month, year)
+
+constexpr renewal_term fallback_of(renewal_term)
+{
+    return renewal_term::month;
+}
+
 struct offer_on_sale
 {
     std::string title;
-    std::map<std::string, std::int64_t> prices{}; // by currency ("RUB"), in minor units
-    std::map<std::string, std::string>
-        renewal_terms{}; // "month" or "year", by the currencies of a subscription
+    std::map<std::string, std::int64_t> prices{};        // by currency ("RUB"), in minor units
+    std::map<std::string, renewal_term> renewal_terms{}; // by the currencies of a subscription
 };
 
 // Nothing for a draft, a withdrawn product, or an unknown ID.

@@ -58,7 +58,7 @@ public:
         base::secret api_key, std::vector<std::string> media) override;
     async::task<call_result<bool>> has_video(base::secret api_key, std::string media) override;
     async::task<call_result<std::string>> download_poster(std::string url) override;
-    std::string circuit_state() const override;
+    base::circuit_state circuit_state() const override;
 
     // Succeeds if the key may list, add, update and delete buyers. Changes nothing.
     async::task<call_result<void>> check_buyer_permissions(base::secret api_key);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/async/task.hpp"
+#include "coursegate/base/circuit_state.hpp"
 #include "coursegate/base/clock.hpp"
 #include "coursegate/base/enums.hpp"
 #include "coursegate/base/secret.hpp"
@@ -133,8 +134,7 @@ public:
     // Downloads the file at a poster_url without checking its content. Changes nothing.
     virtual async::task<call_result<std::string>> download_poster(std::string url) = 0;
 
-    // "closed", "open", "trial".
-    virtual std::string circuit_state() const = 0;
+    virtual base::circuit_state circuit_state() const = 0;
 };
 
 } // namespace coursegate::boomstream

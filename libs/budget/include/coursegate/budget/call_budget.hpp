@@ -11,6 +11,7 @@
 #pragma once
 
 #include "coursegate/async/component.hpp"
+#include "coursegate/base/circuit_state.hpp"
 #include "coursegate/base/result.hpp"
 #include "coursegate/db/pool.hpp"
 
@@ -101,9 +102,8 @@ struct settings
     int reserved_for_urgent = 0;  // slots of `max_concurrent` reserved for urgent priority classes
     std::vector<priority_class> priorities;
     std::chrono::milliseconds lease{15'000}; // on the slots in use; renewed after a third of this time
-    // Returns the provider's http::client::circuit_state: "closed", "open", or "trial" (one call tests
-    // whether the provider is back). Empty: always closed.
-    std::function<std::string()> circuit{};
+    // Returns the provider's http::client::circuit_state. Empty: always closed.
+    std::function<base::circuit_state()> circuit{};
     // If set, each pause halves the rate, down to an eighth. After the pause the rate rises linearly, by the
     // whole of `per_second` in this time. Zero: the full rate applies again at once.
     std::chrono::seconds recovery{0};
@@ -156,7 +156,7 @@ private:
 
 // Stores the rate and the circuit state for people who read the table.
 void save_provider_state(
-    db::transaction& tx, const std::string& provider, const std::string& circuit, double per_second);
+    db::transaction& tx, const std::string& provider, base::circuit_state circuit, double per_second);
 
 } // namespace coursegate::budget
 

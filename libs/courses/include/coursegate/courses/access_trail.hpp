@@ -7,6 +7,7 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/access_verdict.hpp"
 #include "coursegate/courses/course.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -89,8 +90,8 @@ struct trail_grant
     base::uuid id{};
     std::string subscription_code;
     grant_state state = grant_state::pending;
-    std::string cause;
-    std::string priority;
+    events::grant_cause cause{};
+    events::call_priority priority{};
     int attempts = 0;
     std::optional<std::string> provider_reason{};
     std::optional<base::time_point> next_attempt_at{};

@@ -9,11 +9,14 @@
 
 namespace coursegate::courses {
 
+// What a student who has earned a certificate may still have to do.
+BOOST_DEFINE_ENUM_CLASS(certificate_step, exam, purchase, name)
+
 struct course_certificate
 {
     award_state state = award_state::offered;
-    std::string path{};    // the page of the student's next step
-    std::string missing{}; // the first thing that an earned one waits for: "exam", "purchase", "name"
+    std::string path{};                        // the page of the student's next step
+    std::optional<certificate_step> missing{}; // the first one
 };
 
 struct certificate_view

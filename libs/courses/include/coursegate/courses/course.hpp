@@ -5,6 +5,7 @@
 #include "coursegate/courses/rule_kind.hpp"
 #include "coursegate/courses/states.hpp"
 #include "coursegate/courses/video_status.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -112,10 +113,12 @@ struct video_move
     base::time_point moved_at{};
 };
 
+using events::rule_scope;
+
 // A rule that an author set on a course, a module or a lesson.
 struct access_rule
 {
-    std::string scope; // course, module, lesson
+    rule_scope scope{};
     std::int64_t scope_id = 0;
     rule_kind rule = rule_kind::on_pass;
     std::optional<int> days{};
@@ -127,7 +130,7 @@ struct access_rule
 struct governing_rule
 {
     rule_kind rule = rule_kind::on_pass;
-    std::string scope; // lesson, module, course, default
+    std::optional<rule_scope> scope{}; // empty: the default
     std::int64_t scope_id = 0;
     std::optional<int> days{};
 };

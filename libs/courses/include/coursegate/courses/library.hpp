@@ -3,12 +3,12 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/texts/localizer.hpp"
 
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace coursegate::courses {
@@ -39,10 +39,12 @@ struct item_view
     bool is_primary = false; // see home_view.hpp
 };
 
+BOOST_DEFINE_ENUM_CLASS(
+    section_kind, deadlines, events, recordings, channels, homework, certificates, achievements, more)
+
 struct library_section
 {
-    std::string_view
-        id; // "events", "recordings", "channels", "homework", "certificates", "achievements", "more"
+    section_kind id{};
     std::string title;
     std::vector<item_view> items;
 };

@@ -23,6 +23,16 @@ constexpr grant_state fallback_of(grant_state)
     return grant_state::pending;
 }
 
+// Why a grant is revoked: a lock, the undoing of a manual grant, the end of its entitlement, or anything else that leaves
+// its lesson without a basis, such as a reset.
+// Column: access.grants.revocation_kind.
+BOOST_DEFINE_ENUM_CLASS(revocation_kind, manual, undone, entitlement_ended, no_rule)
+
+constexpr revocation_kind fallback_of(revocation_kind)
+{
+    return revocation_kind::no_rule;
+}
+
 // Column: catalog.courses.state. API: Course.state.
 BOOST_DEFINE_ENUM_CLASS(course_state, connected, paused)
 

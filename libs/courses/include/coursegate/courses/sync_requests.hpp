@@ -6,6 +6,7 @@
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/courses/sync_estimate.hpp"
 #include "coursegate/db/pool.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -16,7 +17,7 @@ namespace coursegate::courses {
 struct sync_state
 {
     std::optional<base::time_point> finished_at{}; // empty: still waiting
-    std::optional<std::string> outcome{};          // checked, cooldown, not_enrolled, …
+    std::optional<events::sync_outcome> outcome{};
     std::optional<std::string> detail{};
 };
 // Returns nullopt until stepik-sync has received the request.

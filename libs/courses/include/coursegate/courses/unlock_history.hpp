@@ -5,13 +5,13 @@
 #pragma once
 
 #include "coursegate/courses/access_verdict.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <map>
 
 namespace coursegate::courses {
 
-// The kinds of accounts.v_manual_requests.
-BOOST_DEFINE_ENUM_CLASS(manual_request_kind, grant, revoke, reset)
+using events::manual_request_kind; // the kinds of accounts.v_manual_requests
 
 // A decision of staff about one lesson.
 struct manual_request

@@ -105,6 +105,21 @@ E get(const pqxx::row& row, const char* column)
     throw std::logic_error(std::string("column ") + column + " has the unknown value " + word);
 }
 
+// A text[] as a vector of enumerators. Each word must be one.
+template <class T>
+    requires base::described_enum<typename T::value_type>
+T get(const pqxx::row& row, const char* column)
+{
+    T out;
+    for (const auto& word : get<std::vector<std::string>>(row, column)) {
+        const auto known = base::find_enum_or_fallback<typename T::value_type>(word);
+        if (!known)
+            throw std::logic_error(std::string("column ") + column + " has the unknown value " + word);
+        out.push_back(*known);
+    }
+    return out;
+}
+
 template <class T>
 std::optional<T> get_optional(const pqxx::row& row, const char* column)
 {

@@ -3,6 +3,7 @@
 // changes what the view shows; read by boomstream-grant, web-gateway's feed.
 #pragma once
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/field_codec.hpp"
 
 namespace coursegate::events {
@@ -13,15 +14,15 @@ struct access_rule_changed
     static constexpr int version = 1;
 
     std::int64_t course_id = 0; // Stepik's id of the course
-    std::string scope;          // "course" | "module" | "lesson". What the rule is set on
-    std::int64_t scope_id = 0;  // Stepik's id of that course, module (section) or lesson
+    rule_scope scope{};
+    std::int64_t scope_id = 0; // Stepik's id of that course, module (section) or lesson
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
     void list(auto& members)
     {
         members.id("course_id", course_id);
-        members.one_of("scope", scope, {"course", "module", "lesson"});
+        members.one_of("scope", scope);
         members.id("scope_id", scope_id);
     }
 };

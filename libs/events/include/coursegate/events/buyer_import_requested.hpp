@@ -2,6 +2,7 @@
 // Published by web-gateway; read by boomstream-grant, web-gateway's feed.
 #pragma once
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/field_codec.hpp"
 
 namespace coursegate::events {
@@ -13,10 +14,7 @@ struct buyer_import_requested
 
     base::uuid request_id{};    // the request's id; the requester uses it to find the result
     std::int64_t course_id = 0; // Stepik's id of the course
-    // "keep" | "rules" | "leave". keep: the buyer becomes the student's, and the lessons that it unlocked stay open;
-    // rules: the buyer becomes the student's, and the course's rules decide; leave: all such buyers of the course are
-    // left alone.
-    std::string resolution;
+    buyer_resolution resolution{};
     std::optional<std::string> buyer_id{}; // our id of the buyer; left out with leave
     std::optional<std::string> user_id{};  // the Coursegate account that gets the buyer; left out with leave
     std::string actor;  // who asked: an account, a token or a tool, as the audit log names it
@@ -28,7 +26,7 @@ struct buyer_import_requested
     {
         members.uuid("request_id", request_id);
         members.id("course_id", course_id);
-        members.one_of("resolution", resolution, {"keep", "rules", "leave"});
+        members.one_of("resolution", resolution);
         members.text("buyer_id", buyer_id);
         members.text("user_id", user_id);
         members.text("actor", actor);

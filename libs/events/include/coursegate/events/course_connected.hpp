@@ -3,6 +3,7 @@
 // Published by web-gateway; read by stepik-sync, boomstream-grant, web-gateway's feed.
 #pragma once
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/field_codec.hpp"
 
 namespace coursegate::events {
@@ -13,14 +14,14 @@ struct course_connected
     static constexpr int version = 1;
 
     std::int64_t course_id = 0; // Stepik's id of the course
-    std::string source;         // "environment" | "admin". Where its keys come from
+    course_source source{};
 
     // "course/<id>"
     std::string subject() const { return subject_of_course(course_id); }
     void list(auto& members)
     {
         members.id("course_id", course_id);
-        members.one_of("source", source, {"environment", "admin"});
+        members.one_of("source", source);
     }
 };
 

@@ -40,7 +40,7 @@ base::result<void> parse_fields(std::string_view data, const std::function<void(
 // A new envelope (fresh id, time now) around `payload`. `source` is the service's name without the slash. An event
 // whose cause has no trace starts a new trace, so that every resulting log line carries the same trace id.
 template <event E>
-envelope wrap(std::string_view source, const E& payload, const cause& because = {})
+envelope wrap(std::string_view source, const E& payload, const cause& caused_by = {})
 {
     envelope out;
     out.id = base::new_uuid();
@@ -49,8 +49,9 @@ envelope wrap(std::string_view source, const E& payload, const cause& because = 
     out.version = E::version;
     out.time = base::now();
     out.subject = payload.subject();
-    out.correlation_id = because.correlation_id.empty() ? base::to_string(out.id) : because.correlation_id;
-    out.traceparent = because.traceparent.empty() ? base::new_traceparent() : because.traceparent;
+    out.correlation_id =
+        caused_by.correlation_id.empty() ? base::to_string(out.id) : caused_by.correlation_id;
+    out.traceparent = caused_by.traceparent.empty() ? base::new_traceparent() : caused_by.traceparent;
     out.data = detail::serialize_fields([copy = payload](field_codec& m) mutable { copy.list(m); });
     return out;
 }
@@ -60,9 +61,9 @@ template <event E>
 base::result<E> unwrap(const envelope& env)
 {
     E out;
-    auto done = detail::parse_fields(env.data, [&](field_codec& m) { out.list(m); });
-    if (!done.has_value())
-        return done.error();
+    const auto parsed = detail::parse_fields(env.data, [&](field_codec& m) { out.list(m); });
+    if (!parsed.has_value())
+        return parsed.error();
     return out;
 }
 

@@ -5,12 +5,12 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
 #include <cstdint>
-#include <initializer_list>
 #include <map>
 #include <optional>
 #include <string>
@@ -35,8 +35,6 @@ public:
     void flag(const char* name, std::optional<bool>& value);
     void text(const char* name, std::string& value); // not empty
     void text(const char* name, std::optional<std::string>& value);
-    void slug(const char* name, std::string& value); // [a-z][a-z0-9_]*
-    void one_of(const char* name, std::string& value, std::initializer_list<std::string_view> allowed);
     void uuid(const char* name, base::uuid& value);
     void uuid(const char* name, std::optional<base::uuid>& value);
     void json(const char* name, std::optional<std::string>& value); // anything, kept as text
@@ -48,7 +46,30 @@ public:
     // A path on the site: begins with one slash, and holds no space and no backslash.
     void path(const char* name, std::optional<std::string>& value);
 
+    // One of the enum's words. The schema lists them, so another word needs a new version of the event.
+    template <base::described_enum E>
+    void one_of(const char* name, E& value)
+    {
+        std::vector<std::string_view> allowed;
+        for (const auto& known : base::enumerators<E>)
+            allowed.push_back(known.name);
+        std::string word(base::name_of(value));
+        process_word(name, word, allowed);
+        value = *base::find_enum<E>(word);
+    }
+
+    // Any [a-z][a-z0-9_]*, for a set that may grow. A word of a newer daemon is read as the enum's fallback.
+    template <base::described_enum E>
+    void slug(const char* name, E& value)
+    {
+        std::string word(base::name_of(value));
+        process_slug(name, word);
+        value = base::find_enum<E>(word).value_or(fallback_of(value));
+    }
+
 private:
+    void process_word(const char* name, std::string& word, const std::vector<std::string_view>& allowed);
+    void process_slug(const char* name, std::string& word);
     template <class T, class Read>
     void process_field(const char* name, T& value, Read read);
     template <class T, class Read>

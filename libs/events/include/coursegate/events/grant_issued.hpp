@@ -2,6 +2,7 @@
 // Published by boomstream-grant; read by web-gateway's feed and telegram-bot.
 #pragma once
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/field_codec.hpp"
 
 namespace coursegate::events {
@@ -17,12 +18,8 @@ struct grant_issued
     std::int64_t course_id = 0;                   // Stepik's id of the course
     std::int64_t lesson_id = 0;                   // Stepik's id of the lesson
     std::string subscription_code; // Boomstream's code of the subscription the video belongs to
-    // What unlocked it: a rule (on_pass, always, on_enrollment, with_previous, after_days), on_review, manual,
-    // entitled (bought, given or won) or backfill.
-    std::string cause;
-    // "fresh" | "backfill". fresh: a pass of today; backfill: found by a first sweep, or before account or
-    // video existed.
-    std::string priority;
+    grant_cause cause{};
+    call_priority priority{};
     std::optional<base::time_point> earliest_passed_at{}; // the pass happened after this
     std::optional<base::time_point> latest_passed_at{};   // the pass happened at this time or before
     std::optional<base::time_point> seen_at{};            // when stepik-sync read the pass
@@ -45,7 +42,7 @@ struct grant_issued
         members.id("lesson_id", lesson_id);
         members.text("subscription_code", subscription_code);
         members.slug("cause", cause);
-        members.one_of("priority", priority, {"fresh", "backfill"});
+        members.one_of("priority", priority);
         members.time("earliest_passed_at", earliest_passed_at);
         members.time("latest_passed_at", latest_passed_at);
         members.time("seen_at", seen_at);

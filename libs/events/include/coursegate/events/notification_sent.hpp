@@ -2,6 +2,7 @@
 // telegram-bot, for Telegram and mail alike; read by web-gateway's feed.
 #pragma once
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/field_codec.hpp"
 
 namespace coursegate::events {
@@ -11,9 +12,9 @@ struct notification_sent
     static constexpr std::string_view type = "notification_sent";
     static constexpr int version = 1;
 
-    base::uuid notification_id{};         // one message may cover several courses
-    base::uuid user_id{};                 // the account at Coursegate
-    std::string channel;                  // "telegram" | "email"
+    base::uuid notification_id{}; // one message may cover several courses
+    base::uuid user_id{};         // the account at Coursegate
+    notification_channel channel{};
     std::int64_t course_id = 0;           // Stepik's id of the course
     std::vector<std::int64_t> lesson_ids; // the lessons whose videos the notification names, ascending
     base::time_point notified_at{};       // when Telegram or the mail server accepted the notification
@@ -24,7 +25,7 @@ struct notification_sent
     {
         members.uuid("notification_id", notification_id);
         members.uuid("user_id", user_id);
-        members.one_of("channel", channel, {"telegram", "email"});
+        members.one_of("channel", channel);
         members.id("course_id", course_id);
         members.ids("lesson_ids", lesson_ids);
         members.time("notified_at", notified_at);

@@ -2,6 +2,7 @@
 // web-gateway's feed and telegram-bot.
 #pragma once
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/field_codec.hpp"
 
 namespace coursegate::events {
@@ -14,9 +15,7 @@ struct sync_completed
     base::uuid request_id{};         // the request's id; the requester uses it to find the result
     std::int64_t course_id = 0;      // Stepik's id of the course
     std::int64_t stepik_user_id = 0; // Stepik's id of the student
-    // "checked" | "cooldown" | "not_enrolled" | "failed". checked: the row was read; cooldown: it was read
-    // moments ago; not_enrolled: there is no row; failed: see detail.
-    std::string outcome;
+    sync_outcome outcome{};
     std::vector<std::int64_t> newly_passed_lesson_ids{}; // lessons that this reading found passed
     std::optional<std::string> detail{}; // a sentence for people, where there is something to say
     base::time_point checked_at{};       // when the result was found
@@ -28,7 +27,7 @@ struct sync_completed
         members.uuid("request_id", request_id);
         members.id("course_id", course_id);
         members.id("stepik_user_id", stepik_user_id);
-        members.one_of("outcome", outcome, {"checked", "cooldown", "not_enrolled", "failed"});
+        members.one_of("outcome", outcome);
         members.ids("newly_passed_lesson_ids", newly_passed_lesson_ids);
         members.text("detail", detail);
         members.time("checked_at", checked_at);

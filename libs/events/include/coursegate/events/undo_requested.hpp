@@ -2,6 +2,7 @@
 // Published by web-gateway; read by boomstream-grant, web-gateway's feed.
 #pragma once
 
+#include "coursegate/events/enums.hpp"
 #include "coursegate/events/field_codec.hpp"
 
 namespace coursegate::events {
@@ -12,7 +13,7 @@ struct undo_requested
     static constexpr int version = 1;
 
     base::uuid request_id{};    // the grant or revoke request that is taken back
-    std::string kind;           // the kind of that request: grant, revoke, reset
+    manual_request_kind kind{}; // of that request
     base::uuid user_id{};       // the account at Coursegate
     std::int64_t course_id = 0; // Stepik's id of the course
     std::int64_t lesson_id = 0; // Stepik's id of the lesson
@@ -23,7 +24,7 @@ struct undo_requested
     void list(auto& members)
     {
         members.uuid("request_id", request_id);
-        members.one_of("kind", kind, {"grant", "revoke", "reset"});
+        members.one_of("kind", kind);
         members.uuid("user_id", user_id);
         members.id("course_id", course_id);
         members.id("lesson_id", lesson_id);

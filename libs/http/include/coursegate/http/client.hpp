@@ -4,6 +4,7 @@
 #pragma once
 
 #include "coursegate/async/task.hpp"
+#include "coursegate/base/circuit_state.hpp"
 #include "coursegate/base/result.hpp"
 #include "coursegate/http/message.hpp"
 #include "coursegate/http/outbound_proxy.hpp"
@@ -161,9 +162,8 @@ public:
     async::task<base::result<int>> stream(
         client_request request, std::function<bool(std::string_view chunk)> on_chunk);
 
-    // The state of an external host's own circuit, for health messages: "closed", "open" or "trial" (one request may
-    // try).
-    std::string circuit_state(const std::string& url) const;
+    // The state of an external host's own circuit.
+    base::circuit_state circuit_state(const std::string& url) const;
 
 private:
     async::task<base::result<client_response>> follow_redirects(client_request request);

@@ -2,20 +2,27 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/texts/localizer.hpp"
 #include "coursegate/texts/time_zone_names.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
+#include <optional>
 #include <string>
 
 namespace coursegate::site {
 
+BOOST_DEFINE_ENUM_CLASS(time_occurrence, first, second)
+
 struct time_input
 {
-    std::string local;     // "2027-01-05T19:00", as <input type=datetime-local> writes it
-    std::string time_zone; // IANA name
-    std::string repeat;    // "first" or "second", where the clocks show `local` twice
+    std::string local;                       // "2027-01-05T19:00", as <input type=datetime-local> writes it
+    std::string time_zone;                   // IANA name
+    std::optional<time_occurrence> repeat{}; // where the clocks show `local` twice
+
+    // As a form sends it.
+    std::string repeat_text() const { return std::string(repeat ? base::name_of(*repeat) : ""); }
 };
 
 time_input to_time_input(base::time_point time, const std::string& time_zone);

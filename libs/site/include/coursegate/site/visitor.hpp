@@ -2,6 +2,7 @@
 #pragma once
 
 #include "coursegate/base/clock.hpp"
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/site/actor.hpp"
 #include "coursegate/site/staff_rights.hpp"
@@ -21,10 +22,42 @@ namespace coursegate::site {
 
 struct reader;
 
+// How a session began.
+// Column: accounts.sessions.signed_in_by.
+BOOST_DEFINE_ENUM_CLASS(
+    sign_in_kind, code, password, telegram, bot_link, google, stepik, mini_app, mail_link, staff_link)
+
+// An unknown kind does not prove that the visitor owns the account.
+constexpr sign_in_kind fallback_of(sign_in_kind)
+{
+    return sign_in_kind::staff_link;
+}
+
+// Whether staff gave out what began the session, and so may hold it themselves.
+constexpr bool is_issued_by_staff(std::optional<sign_in_kind> signed_in_by)
+{
+    if (!signed_in_by)
+        return false;
+    switch (*signed_in_by) {
+    case sign_in_kind::password:
+    case sign_in_kind::telegram:
+    case sign_in_kind::bot_link:
+    case sign_in_kind::google:
+    case sign_in_kind::stepik:
+    case sign_in_kind::mini_app:
+    case sign_in_kind::mail_link:
+        return false;
+    case sign_in_kind::code:
+    case sign_in_kind::staff_link:
+        break;
+    }
+    return true;
+}
+
 // How strongly a visitor is authenticated.
 struct auth_state
 {
-    std::string signed_in_by; // as in accounts.sessions
+    std::optional<sign_in_kind> signed_in_by{}; // empty: there is no session
     base::time_point signed_in_at{};
     std::optional<base::time_point>
         second_factor_verified_at{}; // when the second factor was shown in this session
@@ -62,6 +95,7 @@ struct visitor
     mutable std::string refused_field{};
 
     bool is_authenticated() const { return !user_id.is_nil() || !program.empty(); }
+    bool is_in_mini_app() const { return auth.signed_in_by == sign_in_kind::mini_app; }
     bool has_role(std::string_view role) const { return roles.count(std::string(role)) > 0; }
     std::string name() const; // "user/<id>" or the program, as in the audit log and events
     // The visitor as the actor of this request, for the audit log and events.

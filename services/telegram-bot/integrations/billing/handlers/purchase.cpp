@@ -16,22 +16,22 @@ namespace {
 
 using texts::msg;
 
-std::string_view purchase_error_text(const std::string& refusal)
+std::string_view purchase_error_text(const std::string& error_code)
 {
-    if (refusal == "bought_already")
+    if (error_code == "bought_already")
         return msg("You already own this.");
-    if (refusal == "price_changed")
+    if (error_code == "price_changed")
         return msg("The price has changed. Open the lesson again to see it.");
-    if (refusal == "terms_changed")
+    if (error_code == "terms_changed")
         return msg("The seller has changed this offer. Open the lesson again to see it.");
-    if (refusal == "sold_out")
+    if (error_code == "sold_out")
         return msg("Sold out");
-    if (refusal == "held_too_long")
+    if (error_code == "held_too_long")
         return msg(
             "These seats are in demand, and you have already reserved some without paying. Pay for that order, try again tomorrow, or contact the seller.");
-    if (refusal == "cannot_renew")
+    if (error_code == "cannot_renew")
         return msg("This purchase does not renew automatically.");
-    if (refusal == "not_on_sale")
+    if (error_code == "not_on_sale")
         return msg("This item can no longer be purchased with Telegram Stars.");
     return msg("Something went wrong. Try again in a minute.");
 }

@@ -25,6 +25,8 @@ constexpr post_state fallback_of(post_state)
     return post_state::approved;
 }
 
+BOOST_DEFINE_ENUM_CLASS(post_hold_reason, facts_changed, subject_gone, late)
+
 // The response of GET /v1/posts/{id}/preview.
 struct post_preview
 {
@@ -140,7 +142,8 @@ message approval_prompt(const bot_context& ctx, const update_context& update, co
     }
     if (texts.empty())
         text = translate_html(tr, msg("The promoted item has ended or is no longer on sale."));
-    else if (preview.string_field("hold_reason") == "facts_changed")
+    else if (base::find_enum<post_hold_reason>(preview.string_field("hold_reason")) ==
+             post_hold_reason::facts_changed)
         text +=
             "\n" + translate_html(tr, msg("The price, time or venue has changed since the last approval."));
     auto out = post_status_message(ctx, update, preview, text + (findings.empty() ? "" : "\n" + findings));

@@ -29,24 +29,24 @@ bool is_copy_of(const post_call& call, const nlohmann::json& forwarded)
 
 post_call_result parse_post_response(const post_call& call, const base::result<telegram_response>& api_result)
 {
+    using enum post_call_outcome;
     if (!api_result)
-        return {
-            http::is_definitely_unsent(api_result.error()) ? "later" : "unknown", api_result.error().detail};
+        return {http::is_definitely_unsent(api_result.error()) ? later : unknown, api_result.error().detail};
     const auto& text = api_result->description;
     const auto contains = [&](std::string_view part) { return text.find(part) != std::string::npos; };
-    if (api_result->ok && call.method == "forwardMessage")
-        return {is_copy_of(call, nlohmann::json::parse(api_result->body)) ? "done" : "other"};
+    if (api_result->ok && call.method == post_method::forwardMessage)
+        return {is_copy_of(call, nlohmann::json::parse(api_result->body)) ? done : other};
     if (api_result->ok || contains("message is not modified"))
-        return {"done", "", api_result->message_id};
+        return {done, "", api_result->message_id};
     if (api_result->status == 429)
-        return {"later", text, 0, api_result->retry_after.count()};
+        return {later, text, 0, api_result->retry_after.count()};
     if (api_result->is_token_rejected())
-        return {"later", text};
+        return {later, text};
     if (api_result->status >= 500) // a search costs little, so no failure of the server counts as "not sent"
-        return {call.method == "sendMessage" ? "unknown" : "later", text};
+        return {call.method == post_method::sendMessage ? unknown : later, text};
     const bool is_absent =
         (contains("message to ") && contains(" not found")) || contains("MESSAGE_ID_INVALID");
-    return {is_absent ? "absent" : "refused", text};
+    return {is_absent ? absent : refused, text};
 }
 
 struct on_post_requested
@@ -107,12 +107,12 @@ async::task<void> post_sender::execute_post_call(
     post_call call, std::chrono::steady_clock::time_point claimed_at)
 {
     post_call_result call_result;
-    call_result.result = "later";
+    const std::string method(base::name_of(call.method));
     if (std::chrono::steady_clock::now() - claimed_at < max_post_call_delay) {
         const auto api_result =
-            co_await telegram_.call(call.bot, call.method, call.parameters, post_call_deadline);
+            co_await telegram_.call(call.bot, method, call.parameters, post_call_deadline);
         call_result = parse_post_response(call, api_result);
-        if (api_result && api_result->ok && call.method == "forwardMessage")
+        if (api_result && api_result->ok && call.method == post_method::forwardMessage)
         { // a crash here leaves the silent copy
             nlohmann::json copy;
             copy["chat_id"] = nlohmann::json::parse(call.parameters)["chat_id"];
@@ -120,14 +120,15 @@ async::task<void> post_sender::execute_post_call(
             co_await telegram_.call(call.bot, "deleteMessage", copy.dump(), max_post_call_delay);
         }
     }
+    const std::string outcome(base::name_of(call_result.outcome));
     metrics::get_counter("coursegate_telegram_post_calls_total",
-        "Telegram API calls for channel posts, by result",
-        {{"method", call.method}, {"result", call_result.result}})
+        "Telegram API calls for channel posts, by result", {{"method", method}, {"result", outcome}})
         .increment();
-    if (call_result.result == "refused" || call_result.result == "unknown")
+    if (call_result.outcome == post_call_outcome::refused ||
+        call_result.outcome == post_call_outcome::unknown)
         log::warning("channel post call failed",
-            {{"placement", base::to_string(call.placement_id)}, {"method", call.method},
-                {"result", call_result.result}, {"error", call_result.description}});
+            {{"placement", base::to_string(call.placement_id)}, {"method", method}, {"result", outcome},
+                {"error", call_result.description}});
     const auto store = [&](db::transaction& tx) { record_post_call_result(tx, call, call_result); };
     try {
         co_await database_.transact(store);

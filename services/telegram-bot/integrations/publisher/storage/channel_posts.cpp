@@ -124,7 +124,7 @@ std::vector<post_call> claim_post_calls(
 
 void record_post_call_result(db::transaction& tx, const post_call& call, const post_call_result& call_result)
 {
-    tx.exec(select_post_call_ended, call.placement_id, call.call_number, call_result.result,
+    tx.exec(select_post_call_ended, call.placement_id, call.call_number, call_result.outcome,
         call_result.description, call_result.message_id, call_result.pause_seconds);
     publish_outcome_if_final(tx, call.placement_id);
     tx.wake_after_commit(posts_topic);

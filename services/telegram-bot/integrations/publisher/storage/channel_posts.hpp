@@ -8,6 +8,7 @@
 
 #include "domain/rate_limits.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/base/uuid.hpp"
 #include "coursegate/db/pool.hpp"
 #include "coursegate/events/post_requested.hpp"
@@ -25,12 +26,15 @@ inline const std::string posts_topic = "telegram.posts"; // for transaction::wak
 // Changes nothing unless the revision is higher than the stored one.
 void save_post_request(db::transaction& tx, const events::post_requested& event);
 
+// Spelled as at Telegram. forwardMessage searches the chat for a post whose response was lost.
+BOOST_DEFINE_ENUM_CLASS(post_method, sendMessage, forwardMessage, editMessageText, deleteMessage)
+
 struct post_call
 {
     base::uuid placement_id{};
     int call_number = 0;
     std::string bot;
-    std::string method;
+    post_method method{};
     std::string parameters; // JSON
     std::string link;       // only this post contains the URL; empty: the post has no button
     std::string sent_html;  // by which a post without a button is recognised
@@ -44,10 +48,12 @@ std::optional<std::chrono::microseconds> time_until_next_post_call(
 std::vector<post_call> claim_post_calls(
     db::transaction& tx, const std::string& bot, const rate_limits& limits);
 
-// The SQL function end_post_call explains the members.
+// The SQL function end_post_call explains the outcomes, and the members below.
+BOOST_DEFINE_ENUM_CLASS(post_call_outcome, done, other, absent, later, unknown, refused)
+
 struct post_call_result
 {
-    std::string result;
+    post_call_outcome outcome = post_call_outcome::later;
     std::string description{};
     std::int64_t message_id = 0;
     std::optional<std::int64_t> pause_seconds{};

@@ -1,6 +1,6 @@
 #include "integrations/rewards/clients/gift_api.hpp"
 
-#include "coursegate/events/gift_status_changed.hpp"
+#include "coursegate/events/enums.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,13 +11,13 @@
 namespace coursegate::telegram_bot {
 namespace {
 
+using events::gift_reason;
 using nlohmann::json;
-namespace gift_reason = events::gift_reason;
 
 struct gift_rejection
 {
     std::string_view pattern; // a part of Telegram's description
-    std::string_view reason;
+    gift_reason reason;
 };
 constexpr std::array gift_rejections{
     gift_rejection{"BALANCE_TOO_LOW", gift_reason::not_enough_stars},
@@ -124,25 +124,25 @@ async::task<gift_outcome> send_gift(
 gift_outcome parse_gift_outcome(const base::result<telegram_response>& api_result)
 {
     using kind = gift_outcome::kind;
-    const std::string unknown(gift_reason::unknown);
     if (!api_result && http::is_definitely_unsent(api_result.error()))
-        return {kind::later, "", api_result.error().detail, pause_after_failure};
+        return {kind::later, std::nullopt, api_result.error().detail, pause_after_failure};
     if (!api_result)
-        return {kind::unknown, unknown, api_result.error().detail};
+        return {kind::unknown, gift_reason::unknown, api_result.error().detail};
     const auto& text = api_result->description;
     if (api_result->ok && api_result->status == 200)
         return {kind::done};
     if (api_result->ok || api_result->status < 400 || api_result->status >= 500 || text.empty())
-        return {kind::unknown, unknown, "HTTP " + std::to_string(api_result->status) + " " + text};
+        return {
+            kind::unknown, gift_reason::unknown, "HTTP " + std::to_string(api_result->status) + " " + text};
     if (api_result->status == 429)
-        return {kind::later, "", text, api_result->retry_after};
+        return {kind::later, std::nullopt, text, api_result->retry_after};
     if (api_result->is_token_rejected())
-        return {kind::later, "", text, pause_after_refused_token};
+        return {kind::later, std::nullopt, text, pause_after_refused_token};
     const auto* const known_rejection = std::ranges::find_if(
         gift_rejections, [&](const gift_rejection& r) { return text.find(r.pattern) != std::string::npos; });
-    const std::string reason(known_rejection == gift_rejections.end() ? gift_reason::refused_by_telegram
-                                                                      : known_rejection->reason);
-    return {reason == unknown ? kind::unknown : kind::refused, reason, text};
+    const auto reason =
+        known_rejection == gift_rejections.end() ? gift_reason::refused_by_telegram : known_rejection->reason;
+    return {reason == gift_reason::unknown ? kind::unknown : kind::refused, reason, text};
 }
 
 } // namespace coursegate::telegram_bot

@@ -1,10 +1,13 @@
 // Telegram's gifts as plain values: what a bot can buy, the outcome of a call, and what was paid.
 #pragma once
 
+#include "coursegate/events/enums.hpp"
+
 #include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace coursegate::telegram_bot {
 
@@ -27,9 +30,11 @@ struct gift_outcome
         unknown, // Stars may have been paid
     };
     kind status = kind::unknown;
-    std::string reason{}; // events::gift_reason
-    std::string detail{}; // Telegram's error text, or the network's
+    std::optional<events::gift_reason> reason{}; // nullopt for `done` and `later`
+    std::string detail{};                        // Telegram's error text, or the network's
     std::chrono::seconds pause{0};
+
+    std::string_view reason_name() const { return reason ? base::name_of(*reason) : ""; }
 };
 
 // A gift in Telegram's list of transactions.

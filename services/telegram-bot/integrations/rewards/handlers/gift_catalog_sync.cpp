@@ -18,7 +18,9 @@ constexpr std::chrono::seconds sticker_time_budget{10}; // in one reading; the r
 
 struct sticker_download
 {
-    std::string gift_id, kind, file_id;
+    std::string gift_id;
+    sticker_kind kind{};
+    std::string file_id;
 };
 
 // False: Telegram or the network failed, and the sticker is tried again with the next reading.
@@ -34,10 +36,12 @@ async::task<bool> fetch_sticker(
         if (!bytes && bytes.error().code != http::errc::too_large)
             co_return false;
         if (bytes)
-            file = download.kind == "thumbnail" ? validate_thumbnail(*bytes) : validate_animation(*bytes);
+            file = download.kind == sticker_kind::thumbnail ? validate_thumbnail(*bytes)
+                                                            : validate_animation(*bytes);
     }
     if (!file)
-        log::warning("gift sticker rejected", {{"gift", download.gift_id}, {"kind", download.kind}});
+        log::warning(
+            "gift sticker rejected", {{"gift", download.gift_id}, {"kind", base::name_of(download.kind)}});
     co_await ctx.db.transact(
         [&](db::transaction& tx) { save_sticker(tx, download.gift_id, download.kind, file); });
     co_return true;
@@ -49,9 +53,9 @@ async::task<void> fetch_stickers(
     std::vector<sticker_download> downloads;
     downloads.reserve(2 * gifts.size());
     for (const auto& g : gifts)
-        downloads.push_back({g.id, "thumbnail", g.thumbnail_file});
+        downloads.push_back({g.id, sticker_kind::thumbnail, g.thumbnail_file});
     for (const auto& g : gifts)
-        downloads.push_back({g.id, "animation", g.animation_file});
+        downloads.push_back({g.id, sticker_kind::animation, g.animation_file});
     const auto stored_stickers =
         co_await ctx.db.read_once([](db::transaction& tx) { return known_stickers(tx); });
     const auto end = std::chrono::steady_clock::now() + sticker_time_budget;
@@ -61,8 +65,8 @@ async::task<void> fetch_stickers(
             continue;
         const bool is_decided = co_await fetch_sticker(ctx, telegram, bot, download);
         if (!is_decided)
-            log::warning(
-                "could not download gift sticker", {{"gift", download.gift_id}, {"kind", download.kind}});
+            log::warning("could not download gift sticker",
+                {{"gift", download.gift_id}, {"kind", base::name_of(download.kind)}});
     }
 }
 

@@ -4,7 +4,7 @@
 #include "integrations/rewards/handlers/gift_catalog_sync.hpp"
 #include "integrations/rewards/storage/gift_purchases.hpp"
 
-#include "coursegate/events/gift_status_changed.hpp"
+#include "coursegate/events/enums.hpp"
 #include "coursegate/log/log.hpp"
 #include "coursegate/metrics/metrics.hpp"
 
@@ -22,14 +22,14 @@ namespace {
 constexpr auto max_gift_call_duration = gift_deadline + std::chrono::seconds(5);
 constexpr std::chrono::seconds gift_time_budget{10}; // of one tick; the rest follows with the next
 
-gift_outcome rejected_outcome(std::string_view reason, std::string detail = "")
+gift_outcome rejected_outcome(events::gift_reason reason, std::string detail = "")
 {
-    return {gift_outcome::kind::refused, std::string(reason), std::move(detail)};
+    return {gift_outcome::kind::refused, reason, std::move(detail)};
 }
 
 gift_outcome postponed_outcome(const fetch_error& failure)
 {
-    return {gift_outcome::kind::later, "", failure.reason, failure.pause};
+    return {gift_outcome::kind::later, std::nullopt, failure.reason, failure.pause};
 }
 
 std::vector<std::string> bot_names(const bot_context& ctx)
@@ -89,7 +89,7 @@ async::task<void> reconcile_unconfirmed_gifts(const gift_context& ctx, std::chro
 async::task<std::variant<std::int64_t, gift_outcome>> check_gift_and_resolve_chat(
     const gift_context& ctx, const pending_gift& gift)
 {
-    namespace reason = events::gift_reason;
+    using reason = events::gift_reason;
     auto chat_id = gift.telegram_id;
     if (gift.channel) {
         const auto channel_id = co_await resolve_channel_id(ctx.telegram, gift.bot, *gift.channel);
@@ -145,7 +145,7 @@ async::task<bool> send_next_gift(const gift_context& ctx, std::vector<std::strin
     }
     if (outcome.status != gift_outcome::kind::done)
         log::warning("gift delivery failed or is unconfirmed",
-            {{"purchase", base::to_string(gift->purchase_id)}, {"reason", outcome.reason},
+            {{"purchase", base::to_string(gift->purchase_id)}, {"reason", outcome.reason_name()},
                 {"error", outcome.detail}});
     if (outcome.status ==
         gift_outcome::kind::refused) // rewards may have planned with an outdated list or balance

@@ -57,15 +57,15 @@ void save_gift_catalog(db::transaction& tx, const std::string& bot, const gift_c
         outbox::add(tx, "telegram-bot", events::gift_list_changed{bot});
 }
 
-std::set<std::pair<std::string, std::string>> known_stickers(db::transaction& tx)
+std::set<std::pair<std::string, sticker_kind>> known_stickers(db::transaction& tx)
 {
-    std::set<std::pair<std::string, std::string>> out;
+    std::set<std::pair<std::string, sticker_kind>> out;
     for (const auto& r : tx.exec(select_known_stickers))
-        out.emplace(db::get<std::string>(r, "gift_id"), db::get<std::string>(r, "kind"));
+        out.emplace(db::get<std::string>(r, "gift_id"), db::get<sticker_kind>(r, "kind"));
     return out;
 }
 
-void save_sticker(db::transaction& tx, const std::string& gift_id, const std::string& kind,
+void save_sticker(db::transaction& tx, const std::string& gift_id, sticker_kind kind,
     const std::optional<sticker_file>& file)
 {
     if (file)

@@ -3,6 +3,7 @@
 
 #include "integrations/rewards/domain/gift.hpp"
 
+#include "coursegate/base/enums.hpp"
 #include "coursegate/db/pool.hpp"
 
 #include <chrono>
@@ -24,10 +25,13 @@ struct gift_catalog
 // Stores the reading unless a later one is stored, and publishes gift_list_changed if readers see a change.
 void save_gift_catalog(db::transaction& tx, const std::string& bot, const gift_catalog& catalog);
 
+// Column: telegram.gift_stickers.kind.
+BOOST_DEFINE_ENUM_CLASS(sticker_kind, thumbnail, animation)
+
 // The (gift id, kind) of the stickers that need no download: they are stored, or were rejected within a day.
-std::set<std::pair<std::string, std::string>> known_stickers(db::transaction& tx);
-// `kind`: "thumbnail" or "animation". `file` nullopt: it was rejected.
-void save_sticker(db::transaction& tx, const std::string& gift_id, const std::string& kind,
+std::set<std::pair<std::string, sticker_kind>> known_stickers(db::transaction& tx);
+// `file` nullopt: it was rejected.
+void save_sticker(db::transaction& tx, const std::string& gift_id, sticker_kind kind,
     const std::optional<sticker_file>& file);
 
 // Deletes the lists of bots that no instance has read for three days.

@@ -141,11 +141,11 @@ bool store_gift_outcome(db::transaction& tx, const base::uuid& id, const std::ve
         break;
     case gift_outcome::kind::done:
         changed_rows =
-            tx.exec(update_gift_settled, id, expected, gift_call_state::done, outcome.reason, detail);
+            tx.exec(update_gift_settled, id, expected, gift_call_state::done, outcome.reason_name(), detail);
         break;
     case gift_outcome::kind::refused:
-        changed_rows =
-            tx.exec(update_gift_settled, id, expected, gift_call_state::refused, outcome.reason, detail);
+        changed_rows = tx.exec(
+            update_gift_settled, id, expected, gift_call_state::refused, outcome.reason_name(), detail);
         break;
     }
     publish_gift_outcomes(tx, changed_rows);
@@ -179,8 +179,8 @@ bool begin_gift_call(db::transaction& tx, const pending_gift& gift, std::int64_t
         return false;
     }
     if (db::get<std::int64_t>(tx.exec(select_gift_stars, gift.bot)[0], "stars") > max_stars - gift.stars) {
-        defer_or_reject_gift(tx, gift.purchase_id,
-            {gift_outcome::kind::refused, std::string(events::gift_reason::over_limit)});
+        defer_or_reject_gift(
+            tx, gift.purchase_id, {gift_outcome::kind::refused, events::gift_reason::over_limit});
         return false;
     }
     return tx.exec(update_gift_asked, gift.purchase_id, bot_id, chat_id).affected_rows() > 0;

@@ -1,0 +1,25 @@
+// The payment providers that billing knows. To a buyer, each is a payment method.
+#pragma once
+
+#include "coursegate/base/enums.hpp"
+
+#include <optional>
+
+namespace coursegate::billing {
+
+// `stars` are Telegram's, and `transfer` is a bank transfer that the seller confirms.
+BOOST_DEFINE_ENUM_CLASS(provider_kind, yookassa, stripe, crypto_pay, stars, transfer)
+
+// Whether the provider emails the receipt to the buyer. A free order has no provider.
+constexpr bool provider_needs_email(std::optional<provider_kind> provider)
+{
+    return provider == provider_kind::yookassa;
+}
+
+// Whether the payment method takes longer than a seat is held.
+constexpr bool is_slow_payment_method(provider_kind provider)
+{
+    return provider == provider_kind::transfer;
+}
+
+} // namespace coursegate::billing
