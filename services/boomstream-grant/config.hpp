@@ -14,7 +14,7 @@ struct config
     worker_settings workers;
 };
 
-// Errors are collected in `env`; the caller ends with env.finish(), which throws one base::bad_configuration that
+// Errors are collected in `env`; the caller ends with env.throw_if_errors(), which throws one base::bad_configuration that
 // lists them all.
 config read_config(runtime::environment& env);
 

@@ -38,7 +38,7 @@ struct config
     coursegate::site::inner_settings inner; // the pages and the API of broadcasts
 };
 
-// Errors are collected in `env`; the caller ends with env.finish(), which throws one base::bad_configuration naming
+// Errors are collected in `env`; the caller ends with env.throw_if_errors(), which throws one base::bad_configuration naming
 // all.
 config read_config(runtime::environment& env);
 

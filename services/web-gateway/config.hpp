@@ -35,7 +35,7 @@ struct config
     int api_requests_per_minute = 0; // of each API key; 0: no limit
 };
 
-// Errors are collected in `env`; the caller calls env.finish().
+// Errors are collected in `env`; the caller calls env.throw_if_errors().
 config read_config(runtime::environment& env);
 
 } // namespace coursegate::web_gateway

@@ -543,16 +543,16 @@ void connection::require_not_found(const char* operation)
 
 std::unique_ptr<connection> connect_to_any(const settings& options, const std::string& role)
 {
-    std::string why = "AMQP_URL contains no URL";
+    std::string reason = "AMQP_URL contains no URL";
     for (const auto& address : options.addresses) {
         try {
             return std::make_unique<connection>(address, options, role);
         }
         catch (const connection_lost& e) {
-            why = e.what();
+            reason = e.what();
         }
     }
-    throw base::dependency_down(why);
+    throw base::dependency_down(reason);
 }
 
 } // namespace coursegate::amqp

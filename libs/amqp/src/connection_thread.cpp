@@ -62,7 +62,7 @@ async::task<void> worker::start_thread()
     start_deadline_ = std::chrono::steady_clock::now() + attempt_count * settings_.connect_timeout;
     thread_ = start_without_signals("amqp-" + role_, [this] { run_reconnect_loop(); });
 
-    std::string why;
+    std::string reason;
     for (;;) {
         std::exception_ptr refused;
         bool has_connected = false;
@@ -71,7 +71,7 @@ async::task<void> worker::start_thread()
             if (was_ready_)
                 co_return;
             refused = refused_;
-            why = status_.reason;
+            reason = status_.reason;
             has_connected = has_connected_in_time_;
         }
         const auto now = std::chrono::steady_clock::now();
@@ -88,10 +88,11 @@ async::task<void> worker::start_thread()
     }
     co_await stop_thread();
     // The broker's reply begins with the name of its code. No wait would cure a wrong password.
-    if (why.find("ACCESS_REFUSED") != std::string::npos)
+    if (reason.find("ACCESS_REFUSED") != std::string::npos)
         throw base::bad_configuration(
-            "AMQP_URL: " + why + " Correct the login, or import coursegate-ctl definitions into the broker.");
-    throw base::dependency_down(why.empty() ? "RabbitMQ is unreachable" : why);
+            "AMQP_URL: " + reason +
+            " Correct the login, or import coursegate-ctl definitions into the broker.");
+    throw base::dependency_down(reason.empty() ? "RabbitMQ is unreachable" : reason);
 }
 
 async::task<void> worker::stop_thread()
@@ -146,7 +147,7 @@ void worker::set_blocked(bool blocked, const std::string& reason)
     status_.reason = reason;
 }
 
-void worker::on_connection_lost(const std::string& why, const std::exception_ptr& refused)
+void worker::on_connection_lost(const std::string& reason, const std::exception_ptr& refused)
 {
     reconnects_.increment();
     connected_.set(0);
@@ -155,7 +156,7 @@ void worker::on_connection_lost(const std::string& why, const std::exception_ptr
     {
         const std::lock_guard lock(mutex_);
         was_connected = status_.connected;
-        status_ = status{false, false, why};
+        status_ = status{false, false, reason};
         has_connected_in_time_ = false;
         if (!was_ready_)
             refused_ = refused;
@@ -163,7 +164,7 @@ void worker::on_connection_lost(const std::string& why, const std::exception_ptr
     // Log the first failure as a warning, and further attempts during the outage at debug level.
     log::write(was_connected || backoff_.failures() == 0 ? log::level::warning : log::level::debug,
         "no connection to RabbitMQ",
-        {{"role", role_}, {"reason", why}, {"attempt_count", backoff_.failures() + 1}});
+        {{"role", role_}, {"reason", reason}, {"attempt_count", backoff_.failures() + 1}});
     changed_.set();
 }
 

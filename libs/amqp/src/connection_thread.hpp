@@ -76,7 +76,7 @@ protected:
 private:
     void run_reconnect_loop();
     void pause(std::chrono::milliseconds duration);
-    void on_connection_lost(const std::string& why, const std::exception_ptr& refused);
+    void on_connection_lost(const std::string& reason, const std::exception_ptr& refused);
 
     async::executor executor_;
     settings settings_;

@@ -365,15 +365,15 @@ struct consumer::impl final : std::enable_shared_from_this<consumer::impl>
     }
 
     async::task<bool> schedule_retry(item_ptr delivery, std::string handler, int attempt,
-        std::chrono::milliseconds delay, std::string why, log::logger log)
+        std::chrono::milliseconds delay, std::string reason, log::logger log)
     {
         if (attempt >= delivery->from->spec.max_attempts)
-            co_return co_await publish_dead_letter(delivery, handler, attempt, why,
-                "retry limit reached (" + std::to_string(attempt) + "): " + why, log);
-        log.warning("message will be retried", {{"in_ms", delay.count()}, {"reason", why}});
+            co_return co_await publish_dead_letter(delivery, handler, attempt, reason,
+                "retry limit reached (" + std::to_string(attempt) + "): " + reason, log);
+        log.warning("message will be retried", {{"in_ms", delay.count()}, {"reason", reason}});
         failure cause;
         cause.handler = handler;
-        cause.error = why;
+        cause.error = reason;
         cause.at = base::now();
         auto c = retry_copy(delivery->content, delivery->from->full, delay, attempt, cause);
         co_return co_await publish_copy(delivery, std::move(c));

@@ -37,19 +37,19 @@ async::task<consumer_pause::wait_result> consumer_pause::wait_until_resumed(std:
     }
 }
 
-void consumer_pause::begin(const std::string& why)
+void consumer_pause::begin(const std::string& reason)
 {
     if (active_)
         return; // other running handlers report the same outage
-    log::warning("consumer paused: a dependency is down", {{"reason", why}});
-    extend_pause(why);
+    log::warning("consumer paused: a dependency is down", {{"reason", reason}});
+    extend_pause(reason);
 }
 
-void consumer_pause::report_trial(bool is_back, const std::string& why)
+void consumer_pause::report_trial(bool is_back, const std::string& reason)
 {
     trying_ = false;
     if (!is_back)
-        return extend_pause(why);
+        return extend_pause(reason);
     log::info("consumer resumed");
     active_ = false;
     backoff_.reset();
@@ -57,10 +57,10 @@ void consumer_pause::report_trial(bool is_back, const std::string& why)
     wake();
 }
 
-void consumer_pause::extend_pause(const std::string& why)
+void consumer_pause::extend_pause(const std::string& reason)
 {
     active_ = true;
-    reason_ = why;
+    reason_ = reason;
     until_ = steady::now() + backoff_.next();
     gauge_.set(1);
     wake();

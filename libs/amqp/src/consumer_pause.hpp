@@ -35,8 +35,8 @@ public:
     // Waits for the end of the current pause, if any. wake() makes the waiter call is_over() again.
     async::task<wait_result> wait_until_resumed(std::function<bool()> is_over);
 
-    void begin(const std::string& why); // a dependency was found to be down
-    void report_trial(bool is_back, const std::string& why);
+    void begin(const std::string& reason); // a dependency was found to be down
+    void report_trial(bool is_back, const std::string& reason);
 
     bool is_active() const { return active_; }
     const std::string& reason() const { return reason_; }
@@ -46,7 +46,7 @@ public:
     void wake();
 
 private:
-    void extend_pause(const std::string& why);
+    void extend_pause(const std::string& reason);
 
     async::executor executor_;
     bool active_ = false;

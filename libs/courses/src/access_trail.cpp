@@ -64,10 +64,10 @@ std::optional<stage> stage_of_grants(const access_trail& trail)
     return std::nullopt;
 }
 
-bool waits_for_stepik(reason why)
+bool waits_for_stepik(reason verdict_reason)
 {
-    return why == reason::no_stepik_account || why == reason::not_enrolled || why == reason::not_passed ||
-           why == reason::left_course;
+    return verdict_reason == reason::no_stepik_account || verdict_reason == reason::not_enrolled ||
+           verdict_reason == reason::not_passed || verdict_reason == reason::left_course;
 }
 
 stage stage_of_tasks(const access_trail& trail)
@@ -88,17 +88,18 @@ stage stage_of_tasks(const access_trail& trail)
 }
 
 // The stage that follows from the verdict, when the grants decide nothing.
-stage stage_of_reason(reason why, const access_trail& trail)
+stage stage_of_reason(reason verdict_reason, const access_trail& trail)
 {
-    if (trail.course.archived_at && !trail.verdict.open && why != reason::locked_manually &&
-        why != reason::access_ended)
+    if (trail.course.archived_at && !trail.verdict.open && verdict_reason != reason::locked_manually &&
+        verdict_reason != reason::access_ended)
         return stage::course_paused; // nothing that the student does would unlock the lesson
-    if (waits_for_stepik(why) && trail.student.must_connect_for(trail.course.id))
+    if (waits_for_stepik(verdict_reason) && trail.student.must_connect_for(trail.course.id))
         return stage::not_connected;
     const bool can_read = trail.reading && trail.reading->ok;
-    if (!trail.enrollment && (why == reason::not_passed || why == reason::cannot_be_passed))
-        why = reason::not_enrolled; // the student must enrol first
-    switch (why) {
+    if (!trail.enrollment &&
+        (verdict_reason == reason::not_passed || verdict_reason == reason::cannot_be_passed))
+        verdict_reason = reason::not_enrolled; // the student must enrol first
+    switch (verdict_reason) {
     case reason::locked_manually:
         return stage::revoked;
     case reason::access_ended:
@@ -216,21 +217,21 @@ std::optional<base::time_point> unlock_date(const access_trail& trail)
 
 std::string describe_decision(const access_trail& trail, const trail_decision& decision)
 {
-    const auto why = parse_reason(decision.reason);
-    if (!why)
+    const auto verdict_reason = parse_reason(decision.reason);
+    if (!verdict_reason)
         return {};
     reason_details details;
     details.previous_id = trail.previous ? trail.previous->id : 0;
     details.days = trail.rule.days.value_or(0);
-    details.opens_at = *why == reason::scheduled ? trail.verdict.not_before : unlock_date(trail);
+    details.opens_at = *verdict_reason == reason::scheduled ? trail.verdict.not_before : unlock_date(trail);
     details.by = decision.by.value_or("?");
-    details.because = decision.because.value_or("?");
-    if (*why == reason::entitled) {
+    details.note = decision.note.value_or("?");
+    if (*verdict_reason == reason::entitled) {
         details.by = trail.entitlement ? trail.entitlement->slice : "?";
-        details.because = trail.entitlement ? trail.entitlement->source : "";
+        details.note = trail.entitlement ? trail.entitlement->source : "";
     }
     details.has_lost_access = !decision.open && trail.verdict.has_lost_access;
-    return describe_decision(*why, details);
+    return describe_decision(*verdict_reason, details);
 }
 
 stage stage_of(const access_trail& trail)

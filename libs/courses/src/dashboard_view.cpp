@@ -49,10 +49,10 @@ public:
             out.courses.push_back(build_course(c, out));
         std::ranges::stable_sort(out.courses, comes_before, &course_view::next);
         if (out.courses.empty()) {
-            auto why = explain_no_courses(tr_, view_.student, link_stepik_);
-            out.sentence = std::move(why.sentence);
-            out.action = std::move(why.action);
-            out.link = why.link.value_or("");
+            auto explanation = explain_no_courses(tr_, view_.student, link_stepik_);
+            out.sentence = std::move(explanation.sentence);
+            out.action = std::move(explanation.action);
+            out.link = explanation.link.value_or("");
             out.in_progress = !view_.student.unchecked_courses.empty();
             out.can_find_courses = view_.student.stepik_user_id && !can_connect();
         }
@@ -328,16 +328,18 @@ std::optional<expired_access_view> make_expired_access_view(
     const texts::localizer& tr, const student_course& studied)
 {
     if (studied.closure) {
-        auto why = explain_closure(tr, studied.course, *studied.closure);
+        auto explanation = explain_closure(tr, studied.course, *studied.closure);
         if (studied.course.contact.empty())
-            why.action = tr.text(msg("Contact the author"));
-        return expired_access_view{std::move(why.sentence), std::move(why.action), why.link.value_or("")};
+            explanation.action = tr.text(msg("Contact the author"));
+        return expired_access_view{
+            std::move(explanation.sentence), std::move(explanation.action), explanation.link.value_or("")};
     }
     const auto expired = find_expired_access(studied, tr.now());
     if (!expired)
         return std::nullopt;
-    auto why = explain_expired_access(tr, *expired);
-    return expired_access_view{std::move(why.sentence), std::move(why.action), why.link.value_or("")};
+    auto explanation = explain_expired_access(tr, *expired);
+    return expired_access_view{
+        std::move(explanation.sentence), std::move(explanation.action), explanation.link.value_or("")};
 }
 
 bool has_extra_message(const access_trail& trail)

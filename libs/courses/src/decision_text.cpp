@@ -37,9 +37,9 @@ std::string describe_decision(reason status, const reason_details& details)
     case reason::days_passed:
         return std::to_string(details.days) + " days have passed since joining the course.";
     case reason::granted_manually:
-        return "granted by " + details.by + ": " + details.because;
+        return "granted by " + details.by + ": " + details.note;
     case reason::entitled:
-        return "unlocked by " + details.by + (details.because.empty() ? "" : ": " + details.because);
+        return "unlocked by " + details.by + (details.note.empty() ? "" : ": " + details.note);
     case reason::stays_open:
         return "Unlocked earlier and remains unlocked.";
     case reason::purchase_required:
@@ -63,7 +63,7 @@ std::string describe_decision(reason status, const reason_details& details)
     case reason::waits_for_author:
         return "The author unlocks this lesson manually.";
     case reason::locked_manually:
-        return "revoked by " + details.by + ": " + details.because;
+        return "revoked by " + details.by + ": " + details.note;
     case reason::not_in_course:
         return "The lesson is not part of the course as of the last Stepik sync.";
     case reason::no_stepik_account:

@@ -84,10 +84,10 @@ std::optional<trail_decision> manual_decision_of(const student_course& studied, 
 // By the verdict, not the stage, because a lesson without a video holds the next one back too.
 bool is_blocked(const access_trail& trail)
 {
-    const auto why = trail.verdict.reason;
-    return why == reason::module_not_open || why == reason::cannot_be_passed ||
-           (why == reason::previous_not_open && trail.is_previous_blocked) ||
-           (why == reason::not_passed && next_task_of(trail).state != task_state::unsolved);
+    const auto verdict_reason = trail.verdict.reason;
+    return verdict_reason == reason::module_not_open || verdict_reason == reason::cannot_be_passed ||
+           (verdict_reason == reason::previous_not_open && trail.is_previous_blocked) ||
+           (verdict_reason == reason::not_passed && next_task_of(trail).state != task_state::unsolved);
 }
 
 // Otherwise a finished check could be shown with results from before it.
@@ -200,12 +200,12 @@ std::string_view state_label_of(stage current_stage)
     return state_label_of(display_state_of(current_stage));
 }
 
-student_status student_status_of(const trail_student& who, const student_course& studied)
+student_status student_status_of(const trail_student& student, const student_course& studied)
 {
     student_status out;
-    out.has_account = who.user_id.has_value();
-    out.stepik_user_id = who.stepik_user_id;
-    out.has_code = who.has_code;
+    out.has_account = student.user_id.has_value();
+    out.stepik_user_id = student.stepik_user_id;
+    out.has_code = student.has_code;
     if (studied.enrollment) {
         out.has_left = studied.enrollment->left_at.has_value();
         out.teaches = studied.enrollment->is_teacher;
@@ -259,12 +259,12 @@ std::string access_expiry_text(const texts::localizer& tr, const student_course&
 
 void evaluate_lesson_access(db::transaction& tx, access_trail& trail)
 {
-    const auto& who = trail.student;
+    const auto& student = trail.student;
     const auto& course = trail.course;
     trail.course.reserved = load_reservation(tx, course.id);
     student_course studied;
-    if (who.user_id) {
-        auto facts = load_student_facts(tx, *who.user_id, false);
+    if (student.user_id) {
+        auto facts = load_student_facts(tx, *student.user_id, false);
         trail.student.courses_to_connect = facts->courses_to_connect;
         trail.student.unchecked_courses = facts->unchecked_courses;
         for (auto& known : facts->courses)
@@ -276,18 +276,18 @@ void evaluate_lesson_access(db::transaction& tx, access_trail& trail)
         studied.enrollment = trail.enrollment;
         studied.syllabus = read_syllabus(tx, course, "");
         studied.lessons.resize(studied.syllabus->lessons.size());
-        if (who.user_id)
-            read_held_lessons(tx, *who.user_id, studied);
+        if (student.user_id)
+            read_held_lessons(tx, *student.user_id, studied);
     }
     const auto verdicts =
-        evaluate_access(course, studied.syllabus->terms, student_status_of(who, studied), base::now());
+        evaluate_access(course, studied.syllabus->terms, student_status_of(student, studied), base::now());
     trail.closure = studied.closure;
     trail.expired = find_expired_access(studied, base::now());
     apply_verdict(trail, studied, verdicts.at(studied.syllabus->index_by_lesson.at(trail.lesson.id)));
     if (trail.verdict.reason != reason::previous_not_open)
         return;
     student_snapshot view;
-    view.student = who;
+    view.student = student;
     view.now = base::now();
     for_each_lesson(view, studied, [&](const visible_lesson& lesson) {
         if (lesson.trail.lesson.id == trail.lesson.id)

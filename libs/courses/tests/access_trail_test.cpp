@@ -292,7 +292,7 @@ TEST_CASE("a lesson is at exactly one stage")
             [](access_trail& trail) {
                 trail.decision.emplace();
                 trail.decision->reason = "locked_manually";
-                trail.decision->because = "not paid";
+                trail.decision->note = "not paid";
             },
             stage::revoked},
         {"a person opened it against the rule, and it is on its way",
@@ -522,7 +522,7 @@ TEST_CASE("the student sees the note for them, and never the internal reason")
     trail.decision.emplace();
     trail.decision->reason = "locked_manually";
     trail.decision->by = "olga";
-    trail.decision->because = "copied the solutions";
+    trail.decision->note = "copied the solutions";
     evaluate_trail(trail);
     for (const auto* language : {"en", "ru", "uk"}) {
         const auto explanation = explain(language, trail, stage::revoked);
@@ -544,7 +544,7 @@ TEST_CASE("a manual grant can include a note for the student")
     trail.decision.emplace();
     trail.decision->open = true;
     trail.decision->reason = "granted_manually";
-    trail.decision->because = "was ill";
+    trail.decision->note = "was ill";
     evaluate_trail(trail);
     CHECK(explain("en", trail, stage::open).sentence == "The video for “Loops” is unlocked.");
     trail.decision->message_to_student = "Welcome back.";

@@ -38,7 +38,7 @@ std::vector<query> bulk_write::queries() const
 void bulk_write::exec_deferred(transaction& tx) const
 {
     for (const auto& filled : queries())
-        tx.exec_deferred(filled.what, filled.params.front());
+        tx.exec_deferred(filled.source, filled.params.front());
 }
 
 } // namespace coursegate::db

@@ -218,7 +218,7 @@ std::string connection::inline_query_text(
 bool connection::try_defer(
     pqxx::transaction_base& work, const statement& query, const std::vector<param>& params)
 {
-    if (query.plan.when != plan_policy::kind::automatic || cached_statement(query).sql != query.sql ||
+    if (query.plan.mode != plan_policy::kind::automatic || cached_statement(query).sql != query.sql ||
         total_size(params) > max_inlined_query_bytes)
         return false;
     const round_trip waiting(*this); // to prepare it
@@ -237,7 +237,7 @@ pqxx::result connection::run_statement(
     pqxx::transaction_base& work, const statement& query, const std::vector<param>& params)
 {
     auto& cached = cached_statement(query);
-    const auto policy = cached.sql == query.sql ? query.plan.when : plan_policy::kind::each_call;
+    const auto policy = cached.sql == query.sql ? query.plan.mode : plan_policy::kind::each_call;
     const bool is_prepared = policy == plan_policy::kind::automatic;
     const auto size = total_size(params);
     timed_statement timing(*cached.seconds, slow_, query.name);
@@ -277,10 +277,10 @@ std::vector<pqxx::result> connection::run_batch(
     try {
         std::vector<std::string> texts;
         for (const auto& query : all) {
-            if (query.what.plan.when != plan_policy::kind::automatic ||
-                cached_statement(query.what).sql != query.what.sql)
-                throw std::logic_error(fmt::format("{}: {} is not prepared", name, query.what.name));
-            texts.push_back(inline_query_text(work, query.what, query.params));
+            if (query.source.plan.mode != plan_policy::kind::automatic ||
+                cached_statement(query.source).sql != query.source.sql)
+                throw std::logic_error(fmt::format("{}: {} is not prepared", name, query.source.name));
+            texts.push_back(inline_query_text(work, query.source, query.params));
         }
         pqxx::pipeline line(work);
         const bool begins = begin_ != nullptr;
@@ -301,8 +301,8 @@ std::vector<pqxx::result> connection::run_batch(
         throw pqxx::broken_connection(error.what()); // a pipeline does not check the connection
     }
     std::int64_t rows = 0;
-    for (const auto& one : out)
-        rows += static_cast<std::int64_t>(one.size());
+    for (const auto& result : out)
+        rows += static_cast<std::int64_t>(result.size());
     timing.record_success(rows);
     return out;
 }

@@ -66,14 +66,14 @@ std::string validate_database_url(const base::secret& url)
         return "DATABASE_URL has @ or / in its role or password: write them as %40 and %2F, and % as %25";
     char* error_message = nullptr;
     PQconninfoOption* const parsed = PQconninfoParse(text.c_str(), &error_message);
-    const std::string why = error_message == nullptr ? "" : error_message;
+    const std::string problem = error_message == nullptr ? "" : error_message;
     PQfreemem(error_message);
     if (parsed != nullptr) {
         auto error = invalid_value_error(parsed);
         PQconninfoFree(parsed);
         return error;
     }
-    if (const auto option = unknown_option(text, why); !option.empty())
+    if (const auto option = unknown_option(text, problem); !option.empty())
         return "DATABASE_URL has an unrecognized libpq option: " + option;
     return "DATABASE_URL is not a PostgreSQL connection string "
            "(postgresql://role:password@host[:port]/database); percent-encode the password";

@@ -128,12 +128,12 @@ struct listener::impl : std::enable_shared_from_this<impl>
         base::backoff pause({std::chrono::milliseconds(100), std::chrono::milliseconds(5'000)});
         bool logged = false;
         while (!stopping) {
-            std::string why = listen(pause, logged);
+            std::string problem = listen(pause, logged);
             if (stopping)
                 break;
-            set_state(false, why);
+            set_state(false, problem);
             if (!logged)
-                log::warning("LISTEN connection lost", {{"error", why}});
+                log::warning("LISTEN connection lost", {{"error", problem}});
             logged = true;
             bool readable = false;
             wait_for_socket_or_stop(-1, static_cast<int>(pause.next().count()), readable);
@@ -152,8 +152,8 @@ struct listener::impl : std::enable_shared_from_this<impl>
             char* quoted = PQescapeIdentifier(link.get(), name.data(), name.size());
             const std::string sql = std::string("listen ") + (quoted != nullptr ? quoted : "");
             PQfreemem(quoted);
-            if (auto why = exec_with_timeout(link.get(), sql); !why.empty())
-                return why;
+            if (auto problem = exec_with_timeout(link.get(), sql); !problem.empty())
+                return problem;
         }
         pause.reset();
         logged = false;
@@ -167,8 +167,8 @@ struct listener::impl : std::enable_shared_from_this<impl>
                     PQsocket(link.get()), static_cast<int>(ping_after_idle.count()), readable))
                 return "stopped";
             if (!readable) // the ping detects a connection that died silently
-                if (auto why = exec_with_timeout(link.get(), "select 1"); !why.empty())
-                    return why;
+                if (auto problem = exec_with_timeout(link.get(), "select 1"); !problem.empty())
+                    return problem;
             if (PQconsumeInput(link.get()) == 0)
                 return first_line_of(PQerrorMessage(link.get()));
             while (PGnotify* notification = PQnotifies(link.get())) {

@@ -350,7 +350,7 @@ std::vector<pqxx::result> transaction::exec_batch(std::string_view name, const s
     if (single_)
         throw std::logic_error(fmt::format("{}: autocommit allows only one statement", name));
     for (const auto& q : all)
-        reject_zero_bytes(q.what, q.params);
+        reject_zero_bytes(q.source, q.params);
     return run_recording_error(name, [&] { return connection_->run_batch(*work_, name, all); });
 }
 

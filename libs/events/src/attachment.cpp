@@ -16,10 +16,10 @@ std::string encrypt_attachment(const base::keyring& keys, const std::string& con
 
 std::optional<std::string> decrypt_attachment(const base::keyring& keys, const std::string& encrypted)
 {
-    const auto box = base::from_base64(encrypted);
-    if (!box.has_value())
+    const auto ciphertext = base::from_base64(encrypted);
+    if (!ciphertext.has_value())
         return std::nullopt;
-    const auto content = keys.decrypt(attachment_context, *box);
+    const auto content = keys.decrypt(attachment_context, *ciphertext);
     return content.has_value() ? std::optional(content->expose()) : std::nullopt;
 }
 

@@ -104,22 +104,22 @@ void identify_shared_keys(db::transaction& tx, std::vector<fault>& all)
                 "Several courses use this key. The person who entered it can change it for all of them at once."));
 }
 
-bool is_visible_in_all_courses(const slices::fault_kind& kind, const readers& who)
+bool is_visible_in_all_courses(const slices::fault_kind& kind, const readers& recipients)
 {
-    const bool is_author = !who.authors_of || !who.authors_of->empty();
+    const bool is_author = !recipients.authors_of || !recipients.authors_of->empty();
     return (is_author && is_visible_to(kind, "all_authors")) ||
-           (who.operators && is_visible_to(kind, "operator")) ||
-           (who.support && is_visible_to(kind, "support"));
+           (recipients.operators && is_visible_to(kind, "operator")) ||
+           (recipients.support && is_visible_to(kind, "support"));
 }
 
 template <class... More>
 std::vector<fault> query_visible_faults(
-    db::transaction& tx, const db::statement& statement, const readers& who, More... extra_params)
+    db::transaction& tx, const db::statement& statement, const readers& recipients, More... extra_params)
 {
     std::vector<std::string> all, everywhere, of_authors, of_students;
     for (const auto& kind : kinds()) {
         all.push_back(kind.name);
-        if (is_visible_in_all_courses(kind, who))
+        if (is_visible_in_all_courses(kind, recipients))
             everywhere.push_back(kind.name);
         if (is_visible_to(kind, "author"))
             of_authors.push_back(kind.name);
@@ -128,7 +128,7 @@ std::vector<fault> query_visible_faults(
     }
     std::vector<fault> out;
     for (const auto& row :
-        tx.exec(statement, all, everywhere, of_authors, who.authors_of, of_students, extra_params...))
+        tx.exec(statement, all, everywhere, of_authors, recipients.authors_of, of_students, extra_params...))
     {
         auto& f = out.emplace_back(db::read<fault>(row));
         f.kind = &kinds().at(static_cast<std::size_t>(db::get<int>(row, "ordinal") - 1));
@@ -233,10 +233,10 @@ std::vector<fault> merge_by_key(std::vector<fault> all)
     return out;
 }
 
-std::vector<fault> load_faults(db::transaction& tx, const readers& who, int limit)
+std::vector<fault> load_faults(db::transaction& tx, const readers& recipients, int limit)
 {
     for (int row_limit = limit;; row_limit *= 2) {
-        auto rows = query_visible_faults(tx, select_faults, who, row_limit);
+        auto rows = query_visible_faults(tx, select_faults, recipients, row_limit);
         const bool has_all = std::ssize(rows) < row_limit;
         auto out = merge_by_key(std::move(rows));
         if (has_all || std::ssize(out) >= limit) {
@@ -246,9 +246,9 @@ std::vector<fault> load_faults(db::transaction& tx, const readers& who, int limi
     }
 }
 
-std::vector<fault> read_by_course(db::transaction& tx, const readers& who)
+std::vector<fault> read_by_course(db::transaction& tx, const readers& recipients)
 {
-    return query_visible_faults(tx, select_by_course, who);
+    return query_visible_faults(tx, select_by_course, recipients);
 }
 
 const std::vector<slices::fault_kind>& kinds()
@@ -271,11 +271,11 @@ bool is_visible_to(const slices::fault_kind& kind, std::string_view role)
     return std::find(kind.readers.begin(), kind.readers.end(), role) != kind.readers.end();
 }
 
-bool is_visible_to(const fault& problem, const readers& who)
+bool is_visible_to(const fault& problem, const readers& recipients)
 {
-    if (is_visible_in_all_courses(*problem.kind, who))
+    if (is_visible_in_all_courses(*problem.kind, recipients))
         return true;
-    const auto& own = who.authors_of;
+    const auto& own = recipients.authors_of;
     return is_visible_to(*problem.kind, "author") &&
            (!own || std::ranges::find(*own, problem.course_id.value_or(0)) != own->end());
 }

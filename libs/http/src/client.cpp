@@ -206,12 +206,12 @@ std::shared_ptr<host> client::impl::host_of(const call& outgoing)
 async::task<std::shared_ptr<transport>> client::impl::connect(const call& outgoing, host& peer, outcome& out)
 {
     const auto end = std::min(outgoing.deadline, steady_clock::now() + settings.connect_timeout);
-    std::string why;
-    auto opened = co_await connections.connect(peer, outgoing.request.destination, end, why);
+    std::string problem;
+    auto opened = co_await connections.connect(peer, outgoing.request.destination, end, problem);
     if (!opened) {
         const bool is_overdue = steady_clock::now() >= outgoing.deadline;
         out.failure = is_overdue ? errc::deadline : errc::not_sent;
-        out.detail = is_overdue ? "deadline exceeded while connecting" : std::move(why);
+        out.detail = is_overdue ? "deadline exceeded while connecting" : std::move(problem);
     }
     co_return opened;
 }

@@ -104,7 +104,7 @@ void host::update_circuit_gauge()
     circuit_gauge_.set(!is_open_ ? 0 : trial_running_ ? 1 : 2);
 }
 
-async::task<std::vector<tcp::endpoint>> host::resolve_addresses(time_point deadline, std::string& why)
+async::task<std::vector<tcp::endpoint>> host::resolve_addresses(time_point deadline, std::string& problem)
 {
     const auto self = shared_from_this();
     error_code ec;
@@ -136,7 +136,7 @@ async::task<std::vector<tcp::endpoint>> host::resolve_addresses(time_point deadl
     if (!resolved)
         co_return std::vector<tcp::endpoint>();
     if (addresses_.empty())
-        why = "could not resolve host name: " + (resolve_error_.empty() ? "no address" : resolve_error_);
+        problem = "could not resolve host name: " + (resolve_error_.empty() ? "no address" : resolve_error_);
     co_return addresses_;
 }
 

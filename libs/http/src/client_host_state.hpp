@@ -70,10 +70,10 @@ public:
     std::optional<attempt> begin_attempt();
     base::circuit_state circuit_state() const;
 
-    // Addresses to connect to, cached briefly. If the result is empty, `why` holds the error, or is unchanged
+    // Addresses to connect to, cached briefly. If the result is empty, `problem` holds the error, or is unchanged
     // when the deadline passed.
     async::task<std::vector<boost::asio::ip::tcp::endpoint>> resolve_addresses(
-        time_point deadline, std::string& why);
+        time_point deadline, std::string& problem);
     void clear_dns_cache() { addresses_.clear(); }
 
     std::shared_ptr<transport> take_idle_connection(); // a usable keep-alive connection, or null

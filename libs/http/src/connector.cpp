@@ -43,14 +43,14 @@ host& connector::host_of(const outbound_proxy& proxy)
 }
 
 async::task<std::vector<connector::path>> connector::direct_paths(
-    host& target, host::time_point end, std::string& why) const
+    host& target, host::time_point end, std::string& problem) const
 {
-    why = slow_resolver;
-    const auto addresses = co_await target.resolve_addresses(end, why);
+    problem = slow_resolver;
+    const auto addresses = co_await target.resolve_addresses(end, problem);
     std::vector<path> out;
     for (const auto& address : addresses) {
         if (settings_.public_addresses_only && !is_public(address.address()))
-            why = "the host is in a private network";
+            problem = "the host is in a private network";
         else
             out.push_back({address});
     }
@@ -60,11 +60,11 @@ async::task<std::vector<connector::path>> connector::direct_paths(
 // The proxy resolves the target's name, because a block may extend to DNS. An untrusted name is resolved here
 // instead, and the proxy gets the checked address: its own lookup could lead into a private network.
 async::task<std::vector<connector::path>> connector::proxied_paths(
-    host& target, const outbound_proxy& proxy, host::time_point end, std::string& why)
+    host& target, const outbound_proxy& proxy, host::time_point end, std::string& problem)
 {
     std::vector<std::string> names;
     if (settings_.public_addresses_only) {
-        const auto checked = co_await direct_paths(target, end, why);
+        const auto checked = co_await direct_paths(target, end, problem);
         for (const auto& address : checked)
             names.push_back(address.first_hop.address().to_string());
     }
@@ -73,9 +73,9 @@ async::task<std::vector<connector::path>> connector::proxied_paths(
     std::vector<path> out;
     if (names.empty())
         co_return out;
-    why = slow_resolver;
-    const auto addresses = co_await host_of(proxy).resolve_addresses(end, why);
-    why = proxy_prefix + why;
+    problem = slow_resolver;
+    const auto addresses = co_await host_of(proxy).resolve_addresses(end, problem);
+    problem = proxy_prefix + problem;
     for (const auto& name : names)
         for (const auto& address : addresses)
             out.push_back({address, &proxy, name});
@@ -91,21 +91,21 @@ async::task<std::string> connector::connect_via(
     });
     error_code ec;
     co_await socket.async_connect(via.first_hop, asio::redirect_error(asio::use_awaitable, ec));
-    std::string why = ec ? "could not connect: " + ec.message() : "";
+    std::string problem = ec ? "could not connect: " + ec.message() : "";
     if (!ec && via.proxy)
-        why = co_await open_tunnel(socket, *via.proxy, via.tunnel_to, target_url.port);
+        problem = co_await open_tunnel(socket, *via.proxy, via.tunnel_to, target_url.port);
     throw_if_cancelled(co_await asio::this_coro::cancellation_state);
     if (limit.has_expired())
-        why = "connection timed out";
-    if (!why.empty())
-        co_return via.proxy ? proxy_prefix + why : why;
+        problem = "connection timed out";
+    if (!problem.empty())
+        co_return via.proxy ? proxy_prefix + problem : problem;
     socket.set_option(tcp::no_delay(true), ec);
     socket.non_blocking(true, ec);
-    co_return why;
+    co_return problem;
 }
 
 async::task<std::shared_ptr<transport>> connector::connect(
-    host& target, destination destination_kind, host::time_point end, std::string& why)
+    host& target, destination destination_kind, host::time_point end, std::string& problem)
 {
     const auto& target_url = target.target_url();
     try {
@@ -113,11 +113,11 @@ async::task<std::shared_ptr<transport>> connector::connect(
             tls_ = std::make_unique<tls>(settings_);
     }
     catch (const base::bad_configuration& e) {
-        why = e.what();
+        problem = e.what();
         co_return nullptr;
     }
     const auto* proxy = proxies_.proxy_for(destination_kind, target_url.host);
-    auto finding = proxy ? proxied_paths(target, *proxy, end, why) : direct_paths(target, end, why);
+    auto finding = proxy ? proxied_paths(target, *proxy, end, problem) : direct_paths(target, end, problem);
     const auto paths = co_await std::move(finding);
     std::string handshake_error;
     for (std::size_t i = 0; i < paths.size(); ++i) {
@@ -127,30 +127,30 @@ async::task<std::shared_ptr<transport>> connector::connect(
         // Split the time, so that an unresponsive address leaves time for the remaining addresses.
         const auto share = now + (end - now) / static_cast<long>(paths.size() - i);
         tcp::socket socket(executor_);
-        why = co_await connect_via(socket, paths[i], target_url, share);
-        if (!why.empty())
+        problem = co_await connect_via(socket, paths[i], target_url, share);
+        if (!problem.empty())
             continue;
         const auto link = target_url.is_tls ? tls_->wrap_in_tls(std::move(socket), target_url.host)
                                             : make_plain_transport(std::move(socket));
         const time_limit limit(executor_, end, [link] { link->close(); });
-        why = co_await link->handshake();
-        if (why.empty() && !limit.has_expired())
+        problem = co_await link->handshake();
+        if (problem.empty() && !limit.has_expired())
             co_return link;
         throw_if_cancelled(co_await asio::this_coro::cancellation_state);
-        handshake_error = limit.has_expired() ? "TLS: handshake timed out" : why;
+        handshake_error = limit.has_expired() ? "TLS: handshake timed out" : problem;
         link->close();
     }
     // An unreachable IPv6 address must not hide the expired certificate behind the IPv4 address.
     if (!handshake_error.empty())
-        why = handshake_error;
+        problem = handshake_error;
     if (!paths.empty())
         target.clear_dns_cache();
     if (proxy)
         host_of(*proxy).clear_dns_cache();
     // Most callers report only "not sent", which would make an operator blame the service.
-    if (why.starts_with(proxy_prefix))
+    if (problem.starts_with(proxy_prefix))
         log::warning(
-            "could not connect through the outbound proxy", {{"host", target_url.host}, {"detail", why}});
+            "could not connect through the outbound proxy", {{"host", target_url.host}, {"detail", problem}});
     co_return nullptr;
 }
 

@@ -16,10 +16,10 @@ class connector
 public:
     connector(async::executor ex, const client_settings& options);
 
-    // Tries each path until `end`. Returns null if none works, with the reason in `why`. No byte of a request
+    // Tries each path until `end`. Returns null if none works, with the reason in `problem`. No byte of a request
     // has been sent then. Throws operation_aborted when it is cancelled.
     async::task<std::shared_ptr<transport>> connect(
-        host& target, destination destination_kind, host::time_point end, std::string& why);
+        host& target, destination destination_kind, host::time_point end, std::string& problem);
 
 private:
     struct path
@@ -30,9 +30,10 @@ private:
     };
 
     host& host_of(const outbound_proxy& proxy);
-    async::task<std::vector<path>> direct_paths(host& target, host::time_point end, std::string& why) const;
+    async::task<std::vector<path>> direct_paths(
+        host& target, host::time_point end, std::string& problem) const;
     async::task<std::vector<path>> proxied_paths(
-        host& target, const outbound_proxy& proxy, host::time_point end, std::string& why);
+        host& target, const outbound_proxy& proxy, host::time_point end, std::string& problem);
     // Returns "" once `socket` leads to the target, or else the reason.
     async::task<std::string> connect_via(boost::asio::ip::tcp::socket& socket, const path& via,
         const url& target_url, host::time_point end) const;

@@ -111,9 +111,9 @@ void roundtrip::cancel()
     connection->close();
 }
 
-void roundtrip::fail(errc why, std::string message)
+void roundtrip::fail(errc code, std::string message)
 {
-    failure = why;
+    failure = code;
     detail = std::move(message);
 }
 
@@ -123,9 +123,9 @@ void roundtrip::fail_connection_lost(const error_code& ec, const char* phase)
     if (ec == asio::error::operation_aborted && !has_cut && !is_cancelled_)
         throw boost::system::system_error(ec); // cancellation is an exception, not an outcome of the request
     overdue = has_cut;
-    const auto why = request_started ? errc::unknown_outcome : overdue ? errc::deadline : errc::not_sent;
-    fail(why, overdue ? fmt::format("deadline exceeded {}", phase)
-                      : fmt::format("the connection was lost {} ({})", phase, ec.message()));
+    const auto problem = request_started ? errc::unknown_outcome : overdue ? errc::deadline : errc::not_sent;
+    fail(problem, overdue ? fmt::format("deadline exceeded {}", phase)
+                          : fmt::format("the connection was lost {} ({})", phase, ec.message()));
 }
 
 void roundtrip::end()

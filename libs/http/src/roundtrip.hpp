@@ -63,7 +63,7 @@ private:
     async::task<bool> read_more();
     async::task<void> read_socket_into_body(std::string& body);
     bool parse_buffered(); // parses the buffered bytes; false: more are needed, or parsing failed
-    void fail(errc why, std::string message);
+    void fail(errc code, std::string message);
     void fail_connection_lost(const boost::system::error_code& ec, const char* phase);
     void end();
 

@@ -231,11 +231,11 @@ async::task<void> server::start()
     const auto listen_address =
         (options.host.find(':') == std::string::npos ? options.host : "[" + options.host + "]") + ":" +
         std::to_string(options.port);
-    const auto refuse = [&](const std::string& why) {
+    const auto refuse = [&](const std::string& problem) {
         error_code ignored;
         core->acceptor.close(ignored);
         throw base::bad_configuration(
-            "could not listen on " + listen_address + " (" + options.set_by + "): " + why);
+            "could not listen on " + listen_address + " (" + options.set_by + "): " + problem);
     };
 
     if (options.port < 0 || options.port > 65535)

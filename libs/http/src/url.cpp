@@ -13,9 +13,9 @@ namespace coursegate::http {
 
 namespace {
 
-base::error invalid_url_error(std::string why)
+base::error invalid_url_error(std::string problem)
 {
-    return base::fail(errc::bad_url, "invalid URL: " + why);
+    return base::fail(errc::bad_url, "invalid URL: " + problem);
 }
 
 } // namespace

@@ -79,9 +79,9 @@ budget_usage load_usage(db::transaction& tx, int daily_budget)
     for (const auto& row : tx.exec(select_charges)) {
         const auto refilled_since = db::get<std::int64_t>(row, "age") * daily_budget / (4 * seconds_per_day);
         out.spent = std::max(out.spent, ++charged_since - static_cast<int>(refilled_since));
-        for (const auto& one :
+        for (const auto& source :
             std::set{db::get<std::string>(row, "source"), db::get<std::string>(row, "requester")})
-            ++out.by_source[one];
+            ++out.by_source[source];
     }
     return out;
 }

@@ -14,8 +14,8 @@ async::task<void> run_until_interrupted(session& current, char service, async::t
         current.stop_if_cancelled();
         co_await std::move(checks);
     }
-    catch (const interruption& why) {
-        current.record_interruption(service, why);
+    catch (const interruption& interrupted) {
+        current.record_interruption(service, interrupted);
     }
 }
 

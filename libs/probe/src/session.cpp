@@ -116,11 +116,11 @@ void session::record_key_check(std::string_view id, bool is_accepted)
         record_failed_call(id);
 }
 
-void session::record_interruption(char service, const interruption& why)
+void session::record_interruption(char service, const interruption& interrupted)
 {
     for (const auto& a : assumptions())
         if (a.id.front() == service && std::ranges::count(observations_, a.id, &observation::id) == 0)
-            record_verdict(a.id, verdict::interrupted, why.what());
+            record_verdict(a.id, verdict::interrupted, interrupted.what());
 }
 
 void session::stop_if_cancelled() const

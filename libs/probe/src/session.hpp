@@ -58,7 +58,7 @@ public:
     void record_key_check(std::string_view id, bool is_accepted);
 
     // Marks the assumptions of a service ('S' or 'B') that have no observation yet.
-    void record_interruption(char service, const interruption& why);
+    void record_interruption(char service, const interruption& interrupted);
     void stop_if_cancelled() const;
     bool is_unavailable() const; // judging by the last call
     void stop_if_unavailable(std::string_view id);

@@ -203,8 +203,8 @@ base::secret environment::secret(const std::string& name, const std::string& des
         std::ifstream in{*file, std::ios::binary};
         std::ostringstream content;
         if (!in || !(content << in.rdbuf())) {
-            const auto why = errno != 0 ? std::strerror(errno) : "the file is empty";
-            add_error(fmt::format("{} points to {}, which cannot be read: {}", file_name, *file, why));
+            const auto reason = errno != 0 ? std::strerror(errno) : "the file is empty";
+            add_error(fmt::format("{} points to {}, which cannot be read: {}", file_name, *file, reason));
             return {};
         }
         value = std::move(content).str();

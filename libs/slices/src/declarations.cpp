@@ -115,8 +115,8 @@ std::vector<slice> read_slices(const module_set* modules)
         out.push_back(std::move(declared));
     }
     link_slices(out);
-    for (const auto& one : disabled)
-        unbind_work_of(one, out);
+    for (const auto& name : disabled)
+        unbind_work_of(name, out);
     return out;
 }
 

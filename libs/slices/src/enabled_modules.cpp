@@ -48,14 +48,14 @@ module_set parse_modules(std::string_view text)
     if (base::trimmed(text) == "all")
         return known;
     auto listed = split_at_commas(text);
-    for (const auto& one : listed) {
-        if (!known.contains(one))
+    for (const auto& name : listed) {
+        if (!known.contains(name))
             throw std::invalid_argument(
-                fmt::format("'{}' is not a module. The modules are {}", one, fmt::join(known, ", ")));
-        auto missing = with_required({one});
+                fmt::format("'{}' is not a module. The modules are {}", name, fmt::join(known, ", ")));
+        auto missing = with_required({name});
         std::erase_if(missing, [&](const std::string& other) { return listed.contains(other); });
         if (!missing.empty())
-            throw std::invalid_argument(fmt::format("{} requires {}", one, fmt::join(missing, " and ")));
+            throw std::invalid_argument(fmt::format("{} requires {}", name, fmt::join(missing, " and ")));
     }
     return listed;
 }

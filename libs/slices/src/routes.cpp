@@ -55,14 +55,14 @@ bool is_path(std::string_view text)
     return true;
 }
 
-bool patterns_overlap(std::string_view one_path, std::string_view other_path)
+bool patterns_overlap(std::string_view left_path, std::string_view right_path)
 {
-    while (!one_path.empty() && !other_path.empty()) {
-        const auto one = next_segment(one_path), other = next_segment(other_path);
-        if (one != other && !is_parameter(one) && !is_parameter(other))
+    while (!left_path.empty() && !right_path.empty()) {
+        const auto left = next_segment(left_path), right = next_segment(right_path);
+        if (left != right && !is_parameter(left) && !is_parameter(right))
             return false;
     }
-    return one_path.empty() && other_path.empty();
+    return left_path.empty() && right_path.empty();
 }
 
 } // namespace coursegate::slices

@@ -115,27 +115,30 @@ http::client_settings stepik_client::http_client_settings()
     return s;
 }
 
-std::string stepik_client::upstream_of(caller who) const
+std::string stepik_client::upstream_of(caller on_behalf_of) const
 {
-    return gate_ != nullptr && who.course_id != 0 ? "stepik-course-" + std::to_string(who.course_id) : "";
+    return gate_ != nullptr && on_behalf_of.course_id != 0
+               ? "stepik-course-" + std::to_string(on_behalf_of.course_id)
+               : "";
 }
 
-async::task<void> stepik_client::pause(caller who, std::chrono::milliseconds duration)
+async::task<void> stepik_client::pause(caller on_behalf_of, std::chrono::milliseconds duration)
 {
-    return gate_ != nullptr ? gate_->pause(who, duration) : budget_.pause(duration);
+    return gate_ != nullptr ? gate_->pause(on_behalf_of, duration) : budget_.pause(duration);
 }
 
-async::task<base::result<budget::permit>> stepik_client::acquire_permit(caller who, call_priority priority)
+async::task<base::result<budget::permit>> stepik_client::acquire_permit(
+    caller on_behalf_of, call_priority priority)
 {
-    auto pending = gate_ != nullptr ? gate_->acquire(who, priority) : budget_.acquire(priority);
+    auto pending = gate_ != nullptr ? gate_->acquire(on_behalf_of, priority) : budget_.acquire(priority);
     auto permit = co_await std::move(pending);
     if (permit.has_value())
         co_return permit;
-    const auto& why = permit.error();
-    const auto code = why.code == budget::errc::backoff ? stepik_errc::rate_limited
-                      : why.code == budget::errc::busy  ? stepik_errc::busy
-                                                        : stepik_errc::unreachable;
-    co_return base::fail(code, why.detail);
+    const auto& reason = permit.error();
+    const auto code = reason.code == budget::errc::backoff ? stepik_errc::rate_limited
+                      : reason.code == budget::errc::busy  ? stepik_errc::busy
+                                                           : stepik_errc::unreachable;
+    co_return base::fail(code, reason.detail);
 }
 
 async::task<base::result<base::secret>> stepik_client::token_for(
@@ -197,13 +200,13 @@ async::task<base::result<base::secret>> stepik_client::token_for(
 async::task<base::result<issued_tokens>> stepik_client::fetch_token(
     const application& app, base::secret form, call_priority priority)
 {
-    const caller who{app.course_id};
-    auto permit = co_await acquire_permit(who, priority);
+    const caller on_behalf_of{app.course_id};
+    auto permit = co_await acquire_permit(on_behalf_of, priority);
     if (!permit.has_value())
         co_return permit.error();
     http::client_request request;
     request.method = "POST";
-    request.upstream = upstream_of(who);
+    request.upstream = upstream_of(on_behalf_of);
     request.url = settings_.url + "/oauth2/token/";
     request.headers.set(
         "Authorization", "Basic " + base::to_base64(base::percent_encode(app.client_id) + ":" +
@@ -234,7 +237,7 @@ async::task<base::result<issued_tokens>> stepik_client::fetch_token(
     }
     if (status == 429 || status == 497) {
         count_call("token", "rate_limited");
-        co_await pause(who, backoff_time(*reply, token_backoff));
+        co_await pause(on_behalf_of, backoff_time(*reply, token_backoff));
         co_return base::fail(stepik_errc::rate_limited, "Stepik is temporarily not issuing tokens");
     }
     if (status >= 500) {
@@ -253,8 +256,8 @@ async::task<base::result<issued_tokens>> stepik_client::fetch_token(
         "the token endpoint returned " + std::to_string(status), *reply);
 }
 
-async::task<base::result<stepik_client::raw_response>> stepik_client::send(
-    caller who, const std::string& path, const char* name, const base::secret& token, budget::permit permit)
+async::task<base::result<stepik_client::raw_response>> stepik_client::send(caller on_behalf_of,
+    const std::string& path, const char* name, const base::secret& token, budget::permit permit)
 {
     http::client_request request;
     request.url = settings_.url + path;
@@ -262,7 +265,7 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::send(
     request.headers.set("Accept", "application/json");
     request.deadline = settings_.deadline;
     request.max_response_bytes = settings_.max_response_bytes;
-    request.upstream = upstream_of(who);
+    request.upstream = upstream_of(on_behalf_of);
     if (path.starts_with("/api/step-sources")) // its errors must not open the circuit of the sweeps
         request.upstream = "stepik-step-sources";
     auto reply = co_await web_.send(std::move(request));
@@ -290,8 +293,8 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::send(
         count_call(name, "rate_limited");
         const auto quiet = backoff_time(*reply, default_backoff);
         log::warning("Stepik rate limit exceeded",
-            {{"course_id", who.course_id}, {"call", name}, {"quiet_ms", quiet.count()}});
-        co_await pause(who, quiet);
+            {{"course_id", on_behalf_of.course_id}, {"call", name}, {"quiet_ms", quiet.count()}});
+        co_await pause(on_behalf_of, quiet);
         co_return base::fail(
             stepik_errc::rate_limited, text + ", retry after " + std::to_string(quiet.count() / 1000) + " s");
     }
@@ -309,21 +312,21 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_ca
     const std::string& path, const char* name, call_priority priority, attempt_state& state)
 {
     if (state.student != nullptr) {
-        const caller who{state.student->course_id, state.student->stepik_user_id};
-        auto permit = co_await acquire_permit(who, priority);
+        const caller on_behalf_of{state.student->course_id, state.student->stepik_user_id};
+        auto permit = co_await acquire_permit(on_behalf_of, priority);
         state.was_sent = permit.has_value();
         if (!permit.has_value())
             co_return permit.error();
-        co_return co_await send(who, path, name, state.student->token, std::move(*permit));
+        co_return co_await send(on_behalf_of, path, name, state.student->token, std::move(*permit));
     }
-    const caller who{app.course_id};
+    const caller on_behalf_of{app.course_id};
     for (;;) {
         state.was_sent = false;
         const auto given = co_await token_for(app, priority);
         if (!given.has_value())
             co_return given.error();
 
-        auto permit = co_await acquire_permit(who, priority);
+        auto permit = co_await acquire_permit(on_behalf_of, priority);
         if (!permit.has_value())
             co_return permit.error();
         // While this call waited for its permit, Stepik may have refused the token in another call, or
@@ -335,7 +338,7 @@ async::task<base::result<stepik_client::raw_response>> stepik_client::attempt_ca
             continue;
         }
         state.was_sent = true;
-        auto response = co_await send(who, path, name, token, std::move(*permit));
+        auto response = co_await send(on_behalf_of, path, name, token, std::move(*permit));
         if (response.has_value() || response.error().code != stepik_errc::token_refused)
             co_return response;
         if (entry->token == token)
@@ -481,11 +484,11 @@ async::task<base::result<course_response>> stepik_client::fetch_course(const app
     co_return reply;
 }
 
-async::task<base::result<std::string>> stepik_client::download_cover(caller who, std::string url)
+async::task<base::result<std::string>> stepik_client::download_cover(caller on_behalf_of, std::string url)
 {
     if (!url.starts_with("https://") && !url.starts_with(settings_.url + "/"))
         co_return base::fail(stepik_errc::bad_response, "cover image URL is not allowed");
-    auto permit = co_await acquire_permit(who, call_priority::structure);
+    auto permit = co_await acquire_permit(on_behalf_of, call_priority::structure);
     if (!permit.has_value())
         co_return permit.error();
     http::client_request request;

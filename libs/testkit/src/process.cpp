@@ -136,21 +136,21 @@ process::process(process_options options) : options_(std::move(options))
         ::dup2(out, 2);
         ::signal(SIGPIPE, SIG_DFL); // the test program ignores it, which a new program would inherit
         ::execve(argv[0], argv.data(), envp.data());
-        const int why = errno;
-        [[maybe_unused]] const auto written = ::write(report[1], &why, sizeof why);
+        const int error_number = errno;
+        [[maybe_unused]] const auto written = ::write(report[1], &error_number, sizeof error_number);
         ::_exit(127);
     }
     const int fork_error = errno;
     ::close(out);
     ::close(report[1]);
-    int why = 0;
-    const auto bytes_read = pid_ > 0 ? ::read(report[0], &why, sizeof why) : 0;
+    int error_number = 0;
+    const auto bytes_read = pid_ > 0 ? ::read(report[0], &error_number, sizeof error_number) : 0;
     ::close(report[0]);
     if (pid_ < 0)
         throw std::system_error(fork_error, std::generic_category(), "fork");
-    if (bytes_read == static_cast<ssize_t>(sizeof why)) {
+    if (bytes_read == static_cast<ssize_t>(sizeof error_number)) {
         ::waitpid(pid_, nullptr, 0);
-        throw std::system_error(why, std::generic_category(), options_.program);
+        throw std::system_error(error_number, std::generic_category(), options_.program);
     }
 }
 

@@ -11,8 +11,8 @@ namespace coursegate::billing {
 
 inline void validate_receipt_issuer(const provider_account& account)
 {
-    const auto who = fields::json_text(account.settings, "receipts");
-    if (who != "seller" && who != "self_employed" && who != "nobody")
+    const auto issuer = fields::json_text(account.settings, "receipts");
+    if (issuer != "seller" && issuer != "self_employed" && issuer != "nobody")
         throw validation_error(
             "receipts", texts::msg("Select who issues receipts, or that receipts are not required."));
 }

@@ -279,7 +279,7 @@ async::task<payment_response> stripe::fetch_payment(
 }
 
 async::task<payment_response> stripe::find_in_stripe_list(
-    const provider_account& account, const payment_request& request, std::string why)
+    const provider_account& account, const payment_request& request, std::string reason)
 {
     auto path = "/checkout/sessions" + created_since_param(request.first_asked_at - stripe_tolerance);
     const auto reply = co_await get_all_pages(account, std::move(path));
@@ -290,7 +290,7 @@ async::task<payment_response> stripe::find_in_stripe_list(
             co_return stripe_objects::parse_checkout_session(session);
     payment_response out;
     out.transition = payment_trigger::refused;
-    out.detail = std::move(why);
+    out.detail = std::move(reason);
     co_return out;
 }
 
@@ -323,7 +323,7 @@ async::task<refund_response> stripe::refund(const provider_account& account, con
 }
 
 async::task<refund_response> stripe::find_in_stripe_list(
-    const provider_account& account, const refund_request& request, std::string why)
+    const provider_account& account, const refund_request& request, std::string reason)
 {
     auto path = "/refunds?payment_intent=" + base::percent_encode(request.payment.provider_object_id);
     const auto reply = co_await get_all_pages(account, std::move(path));
@@ -340,7 +340,7 @@ async::task<refund_response> stripe::find_in_stripe_list(
                 co_return response;
     refund_response out;
     out.transition = refund_trigger::refused;
-    out.detail = std::move(why);
+    out.detail = std::move(reason);
     co_return out;
 }
 

@@ -59,11 +59,11 @@ private:
     async::task<provider_reply> send(const provider_account& account, http::client_request request);
     // Reads all pages of a list; `path` has a query. On success the reply's body is the array of objects.
     async::task<provider_reply> get_all_pages(const provider_account& account, std::string path);
-    // Both return the trigger `refused` with the detail `why` if Stripe's list does not have the object.
+    // Both return the trigger `refused` with the detail `reason` if Stripe's list does not have the object.
     async::task<payment_response> find_in_stripe_list(
-        const provider_account& account, const payment_request& request, std::string why);
+        const provider_account& account, const payment_request& request, std::string reason);
     async::task<refund_response> find_in_stripe_list(
-        const provider_account& account, const refund_request& request, std::string why);
+        const provider_account& account, const refund_request& request, std::string reason);
 
     http::client& web_;
     const std::string url_;

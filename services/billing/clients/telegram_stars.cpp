@@ -29,11 +29,11 @@ payment_response succeeded_response(const star_charge& charge)
     return out;
 }
 
-payment_response rejected_response(std::string why)
+payment_response rejected_response(std::string reason)
 {
     payment_response out;
     out.transition = payment_trigger::refused;
-    out.detail = std::move(why);
+    out.detail = std::move(reason);
     return out;
 }
 

@@ -455,7 +455,7 @@ async::task<refund_response> yookassa::refund(const provider_account& account, c
 // Handles a rejected refund. If the whole payment was refunded in YooKassa's dashboard, the buyer has this part too,
 // and the refund counts as returned.
 async::task<refund_response> yookassa::handle_refund_rejection(
-    const provider_account& account, const refund_request& request, std::string why)
+    const provider_account& account, const refund_request& request, std::string reason)
 {
     auto path = "/payments/" + base::percent_encode(request.payment.provider_object_id);
     const auto reply = co_await get(account, std::move(path));
@@ -467,7 +467,7 @@ async::task<refund_response> yookassa::handle_refund_rejection(
     refund_response out;
     const bool is_fully_refunded = amount && amount == parse_amount_object(reply.body, "refunded_amount");
     out.transition = is_fully_refunded ? refund_trigger::returned : refund_trigger::refused;
-    out.detail = std::move(why);
+    out.detail = std::move(reason);
     co_return out;
 }
 

@@ -65,7 +65,7 @@ private:
     async::task<refund_response> find_in_yookassa_list(
         const provider_account& account, const refund_request& request);
     async::task<refund_response> handle_refund_rejection(
-        const provider_account& account, const refund_request& request, std::string why);
+        const provider_account& account, const refund_request& request, std::string reason);
 
     http::client& web_;
     const std::string url_;

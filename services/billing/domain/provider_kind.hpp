@@ -8,7 +8,13 @@
 namespace coursegate::billing {
 
 // `stars` are Telegram's, and `transfer` is a bank transfer that the seller confirms.
-BOOST_DEFINE_ENUM_CLASS(provider_kind, yookassa, stripe, crypto_pay, stars, transfer)
+BOOST_DEFINE_ENUM_CLASS(provider_kind, yookassa, stripe, crypto_pay, stars, transfer, unknown)
+
+// After a rollback, a provider of the later release must not stop the payments of the others.
+constexpr provider_kind fallback_of(provider_kind)
+{
+    return provider_kind::unknown;
+}
 
 // Whether the provider emails the receipt to the buyer. A free order has no provider.
 constexpr bool provider_needs_email(std::optional<provider_kind> provider)

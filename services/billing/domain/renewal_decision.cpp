@@ -27,9 +27,9 @@ renewal_step wait_until(base::time_point time)
     return {renewal_action::wait, time};
 }
 
-renewal_step cancel_for(cancel_reason why)
+renewal_step cancel_for(cancel_reason reason)
 {
-    return {renewal_action::cancel, {}, why};
+    return {renewal_action::cancel, {}, reason};
 }
 
 renewal_step decide_past_due(const renewal_state& state)
@@ -59,13 +59,13 @@ base::time_point last_check_time(const renewal_state& state)
     return state.is_charged_by_provider ? state.renews_at - charge_lead_time : state.renews_at;
 }
 
-renewal_step decide_hold(const renewal_state& state, hold_reason why)
+renewal_step decide_hold(const renewal_state& state, hold_reason reason)
 {
-    const bool ends_subscription = why == hold_reason::archived;
+    const bool ends_subscription = reason == hold_reason::archived;
     if (ends_subscription && state.now >= last_check_time(state))
         return cancel_for(cancel_reason::goods_ended);
-    if (state.hold != why)
-        return {.action = renewal_action::hold, .hold = why};
+    if (state.hold != reason)
+        return {.action = renewal_action::hold, .hold = reason};
     const base::time_point next = state.now + hold_recheck_interval;
     return wait_until(ends_subscription ? std::min(next, last_check_time(state)) : next);
 }
@@ -106,11 +106,11 @@ renewal_step decide_payment(const renewal_state& state)
     // A pause that is over before the reminder concerns no buyer. A ban does at once.
     const auto remind_at = state.renews_at - reminder_notice(state);
     const bool is_early = state.now < remind_at && !state.is_renewal_reminder_sent && !state.is_past_due;
-    const auto why = reason_to_postpone(state);
-    if (is_early && !state.hold && why != hold_reason::blocked)
+    const auto reason = reason_to_postpone(state);
+    if (is_early && !state.hold && reason != hold_reason::blocked)
         return wait_until(remind_at);
-    if (why)
-        return decide_hold(state, *why);
+    if (reason)
+        return decide_hold(state, *reason);
     if (const auto start = next_period_start(state); state.hold || start > state.next_period_at)
         return {renewal_action::reschedule, start};
     return decide_charge(state);
@@ -127,6 +127,7 @@ bool provider_can_renew(provider_kind provider)
         return true;
     case provider_kind::crypto_pay:
     case provider_kind::transfer:
+    case provider_kind::unknown:
         break;
     }
     return false;

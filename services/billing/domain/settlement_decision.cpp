@@ -10,7 +10,9 @@ using texts::msg;
 
 settlement decide_settlement(const settlement_input& input)
 {
-    const auto refund_all = [&](auto_refund_reason why) { return settlement{false, input.available, why}; };
+    const auto refund_all = [&](auto_refund_reason reason) {
+        return settlement{false, input.available, reason};
+    };
     if (!next_state(input.state, order_trigger::fully_paid))
         return refund_all(input.state == order_state::cancelled ? auto_refund_reason::cancelled
                                                                 : auto_refund_reason::paid_twice);

@@ -154,11 +154,11 @@ void follow_term_end(db::transaction& tx, const base::uuid& id)
         close_unpaid_period(tx, id, order_trigger::timed_out);
 }
 
-void hold_renewal(db::transaction& tx, const base::uuid& id, hold_reason why)
+void hold_renewal(db::transaction& tx, const base::uuid& id, hold_reason reason)
 {
-    tx.exec(update_hold, id, why);
+    tx.exec(update_hold, id, reason);
     close_unpaid_period(tx, id, order_trigger::timed_out);
-    if (why == hold_reason::blocked) // the timer may not have noticed it yet
+    if (reason == hold_reason::blocked) // the timer may not have noticed it yet
         track_blocked_subscribers(tx);
     notify_renewal_postponed(tx, find_subscription(tx, id).value());
 }
@@ -168,10 +168,10 @@ void assign_due_charge(db::transaction& tx, const base::uuid& id, untracked_paym
 {
     auto state = load_renewal_state(tx, id);
     state.charge = charge_status::none; // it was not missed after all
-    const auto why = reason_to_postpone(state);
-    if (why && why != state.hold)
-        hold_renewal(tx, id, *why);
-    if (why || !tx.exec(select_returned_charge, charge.provider_object_id).empty()) {
+    const auto reason = reason_to_postpone(state);
+    if (reason && reason != state.hold)
+        hold_renewal(tx, id, *reason);
+    if (reason || !tx.exec(select_returned_charge, charge.provider_object_id).empty()) {
         const base::time_point next_charge = charge.paid_at.value() + star_period;
         tx.exec(update_schedule, id, next_charge, next_charge);
         wake_subscription_of(tx, id);

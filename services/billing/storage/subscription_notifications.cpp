@@ -33,9 +33,9 @@ std::string schedule_key(const subscription& subscription)
            (subscription.held_at ? "/" + base::to_iso8601(*subscription.held_at) : "");
 }
 
-std::string_view hold_cause(hold_reason why)
+std::string_view hold_cause(hold_reason reason)
 {
-    switch (why) {
+    switch (reason) {
     case hold_reason::covered:
         return msg("You currently have this access from another source.");
     case hold_reason::blocked:
@@ -120,9 +120,9 @@ void notify_subscription_cancelled(
     outbox::add(tx, service, notification, cause);
 }
 
-std::string_view cancellation_explanation(cancel_reason why)
+std::string_view cancellation_explanation(cancel_reason reason)
 {
-    switch (why) {
+    switch (reason) {
     case cancel_reason::buyer:
     case cancel_reason::erasure:
         return msg("You cancelled automatic renewal.");

@@ -21,7 +21,7 @@ void notify_subscription_cancelled(
     db::transaction& tx, const subscription& subscription, const events::cause& cause);
 
 // A translatable sentence for the buyer.
-std::string_view cancellation_explanation(cancel_reason why);
+std::string_view cancellation_explanation(cancel_reason reason);
 
 // Both need a subscription that is on hold.
 void notify_renewal_postponed(db::transaction& tx, const subscription& subscription);

@@ -168,20 +168,20 @@ std::optional<subscription> record_paid_period(
 }
 
 bool cancel_subscription(
-    db::transaction& tx, const base::uuid& subscription_id, cancel_reason why, const events::cause& cause)
+    db::transaction& tx, const base::uuid& subscription_id, cancel_reason reason, const events::cause& cause)
 {
     if (load_subscription_for_update(tx, subscription_id).is_cancelled())
         return false;
-    const auto cancelled = tx.exec(update_cancelled, subscription_id, why);
+    const auto cancelled = tx.exec(update_cancelled, subscription_id, reason);
     schedule_method_release(tx, db::get<base::uuid>(cancelled[0], "payment_id"));
     set_extended_access(tx, subscription_id, std::nullopt, cause);
     // An expired order still accepts late money, such as a transfer that the buyer sent on the last day of grace.
     const bool accepts_money =
-        why == cancel_reason::payment_failed || db::get<bool>(cancelled[0], "has_lost_payment");
+        reason == cancel_reason::payment_failed || db::get<bool>(cancelled[0], "has_lost_payment");
     close_unpaid_period(
         tx, subscription_id, accepts_money ? order_trigger::timed_out : order_trigger::cancelled, cause);
     tx.exec(update_others_due, subscription_id);
-    if (why != cancel_reason::erasure)
+    if (reason != cancel_reason::erasure)
         notify_subscription_cancelled(tx, find_subscription(tx, subscription_id).value(), cause);
     return true;
 }
@@ -195,11 +195,11 @@ void close_unpaid_period(
 }
 
 void cancel_subscription_of(
-    db::transaction& tx, const order& order, cancel_reason why, const events::cause& cause)
+    db::transaction& tx, const order& order, cancel_reason reason, const events::cause& cause)
 {
     // The first order of a deleted buyer, and with it the subscription, is purged before the later ones.
     if (order.subscription_id && find_subscription(tx, *order.subscription_id))
-        cancel_subscription(tx, *order.subscription_id, why, cause);
+        cancel_subscription(tx, *order.subscription_id, reason, cause);
 }
 
 void cancel_subscription_as_seller(

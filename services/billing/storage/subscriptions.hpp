@@ -77,11 +77,11 @@ std::optional<subscription> record_paid_period(
 
 // Ends the renewal and any grace period, and has the saved method revoked at the provider. Access lasts to the end of
 // the paid period. Money that still arrives for the next period is refunded. False: it was cancelled before.
-bool cancel_subscription(db::transaction& tx, const base::uuid& subscription_id, cancel_reason why,
+bool cancel_subscription(db::transaction& tx, const base::uuid& subscription_id, cancel_reason reason,
     const events::cause& cause = {});
 // The same for the order's subscription, if it has one.
 void cancel_subscription_of(
-    db::transaction& tx, const order& order, cancel_reason why, const events::cause& cause = {});
+    db::transaction& tx, const order& order, cancel_reason reason, const events::cause& cause = {});
 // The same with an entry in the audit log.
 void cancel_subscription_as_seller(
     db::transaction& tx, const site::actor& by, const base::uuid& subscription_id);

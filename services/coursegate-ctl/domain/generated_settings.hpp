@@ -33,7 +33,7 @@ struct servers
     std::string broker = "127.0.0.1";
 };
 
-// Adds what is missing in `all` and changes nothing that is there. `requested`: the names that each daemon reads. Returns the
+// Adds what is missing in `all` and changes nothing that is there. `declared_by_daemon`: the names that each daemon reads. Returns the
 // names that are new. Where daemons share the owner's login, new daemons share it, too.
 std::vector<std::string> generate_missing_settings(setting_values& all,
     const std::map<std::string, std::vector<std::string>>& declared_by_daemon,

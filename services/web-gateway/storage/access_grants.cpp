@@ -160,7 +160,7 @@ std::optional<trail_decision> find_access_decision(
     out.open = db::get<bool>(rows[0], "open");
     out.reason = db::get_optional<std::string>(rows[0], "reason").value_or("");
     out.by = db::get_optional<std::string>(rows[0], "by");
-    out.because = db::get_optional<std::string>(rows[0], "because");
+    out.note = db::get_optional<std::string>(rows[0], "because");
     out.message_to_student = db::get_optional<std::string>(rows[0], "message_to_student");
     out.decided_at = db::get_optional<base::time_point>(rows[0], "decided_at");
     return out;

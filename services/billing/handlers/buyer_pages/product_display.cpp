@@ -177,6 +177,8 @@ std::string payment_method_label(const site::page_translator& tr, provider_kind 
         return tr.text(msg("Cryptocurrency via Crypto Bot in Telegram"));
     case provider_kind::stars:
         return tr.text(msg("Pay with Telegram Stars"));
+    case provider_kind::unknown:
+        return {};
     case provider_kind::transfer:
         break;
     }

@@ -126,13 +126,13 @@ struct order_presenter : shop_translator
         add(order.begins_at, text(requires_passed_lessons(order.unlock_mode) ? msg("Access started")
                                                                              : msg("Content unlocked")));
         for (const auto& refund : details.refunds) {
-            const auto why = refund.is_external    ? text(msg("refunded in {provider}"),
-                                                         {{"provider", provider_label(refund.provider)}})
-                             : refund.is_automatic ? text(refund.reason)
-                                                   : refund.reason;
-            add(refund.decided_at,
-                text(why.empty() ? msg("Refund of {total} started") : msg("Refund of {total} started: {why}"),
-                    {{"total", money_text(refund.amount)}, {"why", why}}));
+            const auto reason = refund.is_external    ? text(msg("refunded in {provider}"),
+                                                            {{"provider", provider_label(refund.provider)}})
+                                : refund.is_automatic ? text(refund.reason)
+                                                      : refund.reason;
+            add(refund.decided_at, text(reason.empty() ? msg("Refund of {total} started")
+                                                       : msg("Refund of {total} started: {why}"),
+                                       {{"total", money_text(refund.amount)}, {"why", reason}}));
             add(refund.returned_at,
                 text(refund.detail == never_arrived ? msg("{total} was recorded by mistake and never arrived")
                                                     : msg("{total} refunded to the buyer"),

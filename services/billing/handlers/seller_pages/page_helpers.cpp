@@ -59,6 +59,8 @@ std::string shop_translator::provider_label(provider_kind provider) const
         return "Crypto Pay";
     case provider_kind::stars:
         return text(msg("Telegram Stars"));
+    case provider_kind::unknown:
+        return {};
     case provider_kind::transfer:
         break;
     }

@@ -88,6 +88,7 @@ provider_form provider_form_of(provider_kind provider)
                 "services.")};
     case provider_kind::stars:
         return {{issued}, {}, msg("Buyers pay in Telegram, and the Stars are credited to your bot."), {}};
+    case provider_kind::unknown:
     case provider_kind::transfer:
         return {{{"details", msg("Bank details"), {}, true}, issued}, {},
             msg("Buyers use these details to make a transfer. You confirm each payment when it arrives."),
@@ -98,9 +99,10 @@ provider_form provider_form_of(provider_kind provider)
 
 provider_kind provider_in_path(const http::request& request)
 {
-    if (const auto found = base::find_enum<provider_kind>(request.path_parameters.at("provider")))
-        return *found;
-    throw site::not_found("Payment provider not found.");
+    const auto provider = *base::find_enum_or_fallback<provider_kind>(request.path_parameters.at("provider"));
+    if (provider == provider_kind::unknown)
+        throw site::not_found("Payment provider not found.");
+    return provider;
 }
 
 // The form's fields as entered, to fill the form in again after an error.

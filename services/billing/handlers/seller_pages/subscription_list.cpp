@@ -47,9 +47,9 @@ subscription_filter filter_of(subscription_group group)
     return {msg("Cancellations"), "former_subscribers"};
 }
 
-std::string_view cancel_reason_label(cancel_reason why)
+std::string_view cancel_reason_label(cancel_reason reason)
 {
-    switch (why) {
+    switch (reason) {
     case cancel_reason::buyer:
         return msg("by the buyer");
     case cancel_reason::seller:
@@ -72,9 +72,9 @@ std::string_view cancel_reason_label(cancel_reason why)
     throw std::logic_error("billing: unknown reason for a cancellation");
 }
 
-std::string_view hold_label(hold_reason why)
+std::string_view hold_label(hold_reason reason)
 {
-    switch (why) {
+    switch (reason) {
     case hold_reason::covered:
         return msg("On hold: the buyer has other access");
     case hold_reason::blocked:

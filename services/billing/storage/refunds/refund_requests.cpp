@@ -116,10 +116,10 @@ void request_refund(db::transaction& tx, const base::uuid& order_id, const std::
         return;
     if (!status.can_request)
         throw validation_error("reason", msg("This order has no refundable amount. Contact the seller."));
-    const auto why = validate_form_line(reason, "reason", 500);
-    if (why.empty())
+    const auto explanation = validate_form_line(reason, "reason", 500);
+    if (explanation.empty())
         throw validation_error("reason", msg("Enter a short reason for the seller."));
-    add_refund_request(tx, order, why);
+    add_refund_request(tx, order, explanation);
 }
 
 void add_refund_request(db::transaction& tx, const order& order, const std::string& reason)
@@ -156,10 +156,10 @@ void decline_refund(
     const auto order = load_order_for_update(tx, order_id);
     if (!load_refund_request(tx, order).is_pending)
         return;
-    const auto why = validate_form_line(answer, "answer", 500);
-    if (why.empty())
+    const auto reason = validate_form_line(answer, "answer", 500);
+    if (reason.empty())
         throw validation_error("answer", msg("Enter a short reason for the buyer."));
-    tx.exec(update_request, order_id, refund_request_state::declined, why);
+    tx.exec(update_request, order_id, refund_request_state::declined, reason);
     const auto id = base::to_string(order_id);
     events::notification_requested notification(events::sender::reply(), order.user_id,
         "order/" + id + "/refund-declined", msg("The seller declined the refund request"),

@@ -77,9 +77,9 @@ constexpr db::statement delete_duplicate_entries{"billing.delete_duplicate_entri
 constexpr db::statement update_entries_owner{
     "billing.update_entries_owner", "update billing.waitlist_entries set user_id = $2 where user_id = $1"};
 
-site::request_error waitlist_error(std::string_view slug, std::string_view why)
+site::request_error waitlist_error(std::string_view slug, std::string_view reason)
 {
-    const auto message = validation_error("", why).user_message();
+    const auto message = validation_error("", reason).user_message();
     site::request_error out(site::error_kind::conflict, slug, message.in_english());
     out.set_user_message(message);
     return out;

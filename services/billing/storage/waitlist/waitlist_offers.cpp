@@ -86,11 +86,11 @@ events::notification_requested waitlist_notification(
 }
 
 // For a person who is no longer on the list, and may want to join again.
-void remove_from_waitlist(db::transaction& tx, const pqxx::row& row, std::string_view why)
+void remove_from_waitlist(db::transaction& tx, const pqxx::row& row, std::string_view reason)
 {
     const auto product_id = db::get<base::uuid>(row, "product_id");
     tx.exec(delete_dropped_entry, product_id, db::get<base::uuid>(row, "user_id"));
-    auto n = waitlist_notification(row, "dropped", msg("You were removed from the waitlist"), why);
+    auto n = waitlist_notification(row, "dropped", msg("You were removed from the waitlist"), reason);
     n.set_link("/shop/" + base::to_string(product_id), msg("Check availability"));
     outbox::add(tx, service, n);
 }

@@ -176,9 +176,9 @@ void decide_course(const plan_facts& facts, const course_settings& course,
             .opens_at = verdict.opens_at,
             .has_lost_access = verdict.has_lost_access};
         if (entitlement)
-            std::tie(details.by, details.because) = std::tie(entitlement->slice, entitlement->source);
+            std::tie(details.by, details.note) = std::tie(entitlement->slice, entitlement->source);
         else if (const auto& request = lesson.held.decision)
-            std::tie(details.by, details.because) = std::tie(request->actor, request->reason);
+            std::tie(details.by, details.note) = std::tie(request->actor, request->reason);
         lesson.published = {verdict.open, std::string(to_string(verdict.reason)),
             describe_decision(verdict.reason, details), is_undeliverable(course, lesson)};
         decisions.push_back(std::move(lesson));

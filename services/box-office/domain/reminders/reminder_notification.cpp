@@ -10,12 +10,12 @@ namespace coursegate::box_office {
 using texts::msg;
 
 events::notification_requested reminder_notification(
-    const show& show, reminder_step step, const reminder_recipient& who, base::time_point now)
+    const show& show, reminder_step step, const reminder_recipient& recipient, base::time_point now)
 {
     const bool is_hour = step == reminder_step::hour;
-    const bool watches = show.is_live && !who.has_entrance;
+    const bool watches = show.is_live && !recipient.has_entrance;
     events::notification_requested notification(
-        events::sender::course_update(show.course_id, !who.is_unasked), who.user_id,
+        events::sender::course_update(show.course_id, !recipient.is_unasked), recipient.user_id,
         "show_reminder/" + base::to_string(show.show_id) + "/" + base::to_iso8601(show.starts_at) + "/" +
             std::string(base::name_of(step)),
         is_hour ? msg("Starting soon: “{title}”") : msg("Reminder: “{title}”"),
@@ -32,11 +32,11 @@ events::notification_requested reminder_notification(
     notification.until = std::min<base::time_point>(show.starts_at, now + std::chrono::hours(1));
     if (watches)
         notification.set_link(show.live_path(), msg("Go to live stream"));
-    else if (who.has_entrance)
+    else if (recipient.has_entrance)
         notification.set_link("/tickets", msg("My tickets"));
     else
         notification.set_link(show.path(), msg("View event"));
-    notification.urgent = is_hour && who.is_holder;
+    notification.urgent = is_hour && recipient.is_holder;
     return notification;
 }
 

@@ -25,6 +25,6 @@ struct reminder_recipient
 // A ticket holder has opted in, so the one-hour reminder ignores quiet hours and sender
 // limits. A course's student has not.
 events::notification_requested reminder_notification(
-    const show& show, reminder_step step, const reminder_recipient& who, base::time_point now);
+    const show& show, reminder_step step, const reminder_recipient& recipient, base::time_point now);
 
 } // namespace coursegate::box_office

@@ -33,11 +33,11 @@ struct public_ticket_view
 };
 
 public_ticket_view rejected_code_view(
-    const context& ctx, const visitor& viewer, int status, std::string_view heading, std::string_view why)
+    const context& ctx, const visitor& viewer, int status, std::string_view heading, std::string_view reason)
 {
     const site::page_translator tr(ctx.pages, viewer);
     auto part =
-        ctx.pages.message_page(tr.text(heading), tr.text(why), site::home_path(tr.seen_by), tr.seen_by);
+        ctx.pages.message_page(tr.text(heading), tr.text(reason), site::home_path(tr.seen_by), tr.seen_by);
     part.is_unlisted = true;
     public_ticket_view out;
     out.error_response = site::to_response(part, status);

@@ -74,13 +74,13 @@ constexpr db::statement delete_reminders_of{
     "tickets.delete_reminders_of", "delete from tickets.reminders where user_id = $1"};
 
 void send_reminder(db::transaction& tx, const base::keyring& keys, const show& show, reminder_step step,
-    const reminder_recipient& who)
+    const reminder_recipient& recipient)
 {
-    auto notification = reminder_notification(show, step, who, base::now());
+    auto notification = reminder_notification(show, step, recipient, base::now());
     if (notification.urgent) {
-        auto user_tickets = list_user_tickets(tx, who.user_id);
+        auto user_tickets = list_user_tickets(tx, recipient.user_id);
         std::erase_if(user_tickets, [&](const ticket& ticket) {
-            return ticket.show_id != show.show_id || ticket.holder_id != who.user_id;
+            return ticket.show_id != show.show_id || ticket.holder_id != recipient.user_id;
         });
         notification.qr_codes = ticket_qr_codes(tx, keys, user_tickets);
     }
@@ -95,8 +95,8 @@ bool send_reminder_batch(db::transaction& tx, const base::keyring& keys, const p
         return false;
     const auto people = db::read_all<reminder_recipient>(
         tx.exec(insert_due_reminders, open.show_id, open.step, reminder_batch_size));
-    for (const auto& who : people)
-        send_reminder(tx, keys, *locked_show, open.step, who);
+    for (const auto& recipient : people)
+        send_reminder(tx, keys, *locked_show, open.step, recipient);
     return !people.empty();
 }
 

@@ -1,4 +1,4 @@
-// Changes all videos of a course at once (media_list.hpp changes one lesson's): takes a pasted table,
+// Changes all videos of a course at once (video_editors.hpp changes one lesson's): takes a pasted table,
 // previews the changes before saving, and compares the codes with what Boomstream lists.
 #pragma once
 

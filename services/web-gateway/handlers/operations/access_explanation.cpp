@@ -153,7 +153,7 @@ nlohmann::json trail_json(const access_trail& trail)
         decision["reason"] = trail.decision->reason;
         decision["detail"] = describe_decision(trail, *trail.decision);
         decision["by"] = json_of(trail.decision->by);
-        decision["staff_reason"] = json_of(trail.decision->because);
+        decision["staff_reason"] = json_of(trail.decision->note);
         decision["message_to_student"] = json_of(trail.decision->message_to_student);
         decision["decided_at"] = json_of(trail.decision->decided_at);
         out["decision"] = std::move(decision);

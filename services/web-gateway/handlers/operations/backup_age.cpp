@@ -10,11 +10,11 @@ async::task<void> update_backup_metrics(db::pool& db)
 {
     const auto all = co_await db.read_once(load_backup_status);
     for (const auto& backup : all) {
-        const std::string what(base::name_of(backup.kind));
+        const std::string kind(base::name_of(backup.kind));
         metrics::get_gauge("coursegate_backup_age_seconds",
-            "Time since the last successful backup or restore test", {{"what", what}})
+            "Time since the last successful backup or restore test", {{"what", kind}})
             .set(backup.age_seconds);
-        metrics::get_gauge("coursegate_backup_failed", "1 if the last attempt failed", {{"what", what}})
+        metrics::get_gauge("coursegate_backup_failed", "1 if the last attempt failed", {{"what", kind}})
             .set(backup.has_failed ? 1 : 0);
     }
 }

@@ -91,7 +91,8 @@ constexpr auto grant_cause_labels = std::to_array<labeled_value>({
 });
 // The causes that are no rule are a review, an entitlement and earlier progress.
 static_assert(grant_cause_labels.size() == courses::rule_kinds.size() + 3, "each access rule is a cause");
-static_assert(grant_cause_labels.size() == base::enumerators<events::grant_cause>.size());
+static_assert(
+    grant_cause_labels.size() == base::enumerators<events::grant_cause>.size() - 1, "`unknown` has no label");
 
 template <std::size_t N>
 const labeled_value* find_label(const std::array<labeled_value, N>& labels, std::string_view name)

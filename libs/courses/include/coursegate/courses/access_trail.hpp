@@ -126,7 +126,7 @@ struct trail_decision
     bool open = false;
     std::string reason;                              // courses::reason, as a word
     std::optional<std::string> by{};                 // who granted or closed it manually, …
-    std::optional<std::string> because{};            // … and why, for staff
+    std::optional<std::string> note{};               // … and why, for staff
     std::optional<std::string> message_to_student{}; // what the student may read about it
     std::optional<base::time_point> decided_at{};
 };

@@ -234,7 +234,7 @@ struct reason_details
     int days = 0;
     std::optional<base::time_point> opens_at{};
     std::string by{}; // the person who granted or closed the lesson, or the slice that unlocked it
-    std::string because{};
+    std::string note{};
     bool has_lost_access = false;
 };
 

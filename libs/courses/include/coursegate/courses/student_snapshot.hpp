@@ -68,7 +68,7 @@ struct visible_lesson
 };
 
 // The facts about the student that evaluate_access() needs.
-student_status student_status_of(const trail_student& who, const student_course& studied);
+student_status student_status_of(const trail_student& student, const student_course& studied);
 
 // Since when no video of the course is unlocked for the student because access has ended; empty: it has not.
 std::optional<base::time_point> access_expired_at(const student_course& studied, base::time_point now);

@@ -17,7 +17,7 @@ struct plan_policy
         each_call,
         kept
     };
-    kind when = kind::automatic;
+    kind mode = kind::automatic;
     std::uint32_t constants = 0; // bit N is set if $N is part of a kept plan
 };
 

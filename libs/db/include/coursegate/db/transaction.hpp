@@ -131,7 +131,7 @@ std::optional<T> get_optional(const pqxx::row& row, const char* column)
 // One of the statements for transaction::exec_batch().
 struct query
 {
-    const statement& what;
+    const statement& source;
     std::vector<param> params;
 };
 

@@ -15,12 +15,13 @@ BOOST_DEFINE_ENUM_CLASS(course_source, environment, admin)
 
 // What unlocked a lesson: one of the rules, tasks that were sent for review, a person, another slice's entitlement, or
 // `backfill` (the pass is older than the account, than the video, or than our first sync of the course).
+// `unknown` is never written.
 BOOST_DEFINE_ENUM_CLASS(grant_cause, on_pass, on_review, always, on_enrollment, with_previous, after_days,
-    manual, entitled, backfill)
+    manual, entitled, backfill, unknown)
 
 constexpr grant_cause fallback_of(grant_cause)
 {
-    return grant_cause::on_pass;
+    return grant_cause::unknown;
 }
 
 // A new pass goes before the old passes of a course that was just connected.

@@ -59,10 +59,10 @@ struct fault
 
 // The first `limit` faults: by the order of kinds(), then the oldest first.
 // Throws as db::transaction::exec does.
-std::vector<fault> load_faults(db::transaction& tx, const readers& who, int limit);
+std::vector<fault> load_faults(db::transaction& tx, const readers& recipients, int limit);
 // The same with one fault for each course and kind: numbers are summed, and details are joined. A
 // student whom several rows name is counted once.
-std::vector<fault> read_by_course(db::transaction& tx, const readers& who);
+std::vector<fault> read_by_course(db::transaction& tx, const readers& recipients);
 
 bool is_key_problem(std::string_view kind); // whether a rejected key is reported as this kind
 // Makes one fault of those about the same key; it has the first course's ID, and the titles of all. load_faults() does
@@ -72,7 +72,7 @@ std::vector<fault> merge_by_key(std::vector<fault> all);
 // Those of all slices of this build. Kinds that a later version has added to the view are not read.
 const std::vector<slices::fault_kind>& kinds();
 bool is_visible_to(const slices::fault_kind& kind, std::string_view role);
-bool is_visible_to(
-    const fault& problem, const readers& who); // whether load_faults() gives `problem` to these readers
+bool is_visible_to(const fault& problem,
+    const readers& recipients); // whether load_faults() gives `problem` to these readers
 
 } // namespace coursegate::faults

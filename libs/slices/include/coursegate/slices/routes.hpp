@@ -90,6 +90,6 @@ struct api_scope
 };
 
 // True if one request path can match both patterns: "/a/{id}" and "/a/new" overlap, "/a/{id}" and "/a/{id}/b" don't.
-bool patterns_overlap(std::string_view one_path, std::string_view other_path);
+bool patterns_overlap(std::string_view left_path, std::string_view right_path);
 
 } // namespace coursegate::slices

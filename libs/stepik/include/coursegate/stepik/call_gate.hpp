@@ -20,8 +20,9 @@ class call_gate
 {
 public:
     virtual ~call_gate() = default;
-    virtual async::task<base::result<budget::permit>> acquire(caller who, call_priority priority) = 0;
-    virtual async::task<void> pause(caller who, std::chrono::milliseconds duration) = 0;
+    virtual async::task<base::result<budget::permit>> acquire(
+        caller on_behalf_of, call_priority priority) = 0;
+    virtual async::task<void> pause(caller on_behalf_of, std::chrono::milliseconds duration) = 0;
 };
 
 } // namespace coursegate::stepik

@@ -117,7 +117,7 @@ public:
     async::task<base::result<objects<rating_response>>> fetch_rating(const application& app, std::int64_t id);
 
     // Downloads a course's cover without checking its content. Sends no token: the URL may point to any host.
-    async::task<base::result<std::string>> download_cover(caller who, std::string url);
+    async::task<base::result<std::string>> download_cover(caller on_behalf_of, std::string url);
 
     // At most 100 ids per call.
     async::task<base::result<objects<section_response>>> fetch_sections(
@@ -174,14 +174,14 @@ private:
     };
 
     static base::result<grades_response> read_grades(raw_response& raw);
-    async::task<base::result<budget::permit>> acquire_permit(caller who, call_priority priority);
-    async::task<void> pause(caller who, std::chrono::milliseconds duration);
-    std::string upstream_of(caller who) const;
+    async::task<base::result<budget::permit>> acquire_permit(caller on_behalf_of, call_priority priority);
+    async::task<void> pause(caller on_behalf_of, std::chrono::milliseconds duration);
+    std::string upstream_of(caller on_behalf_of) const;
     async::task<base::result<base::secret>> token_for(const application& app, call_priority priority);
     async::task<base::result<issued_tokens>> fetch_token(
         const application& app, base::secret form, call_priority priority);
-    async::task<base::result<raw_response>> send(caller who, const std::string& path, const char* name,
-        const base::secret& token, budget::permit permit);
+    async::task<base::result<raw_response>> send(caller on_behalf_of, const std::string& path,
+        const char* name, const base::secret& token, budget::permit permit);
     async::task<base::result<raw_response>> attempt_call(const application& app, const std::string& path,
         const char* name, call_priority priority, attempt_state& state);
 
