@@ -141,8 +141,8 @@ TEST_CASE("every example validates against its schema and the envelope's")
         CHECK(contract.schema.schema_json().at("$id") == "urn:coursegate:event:" + event.type + ":v1");
         CHECK(contract.schema.schema_json().at("$schema") == "http://json-schema.org/draft-07/schema#");
         CHECK(contract.schema.schema_json().at("additionalProperties") == true);
-        CHECK(keys_of(contract.example_data()) ==
-              keys_of(contract.properties())); // the example shows the optional members too
+        // The example shows the optional members too.
+        CHECK(keys_of(contract.example_data()) == keys_of(contract.properties()));
         for (const auto& [name, property] : contract.properties().items()) {
             CAPTURE(name);
             CHECK_FALSE(property.at("description").get<std::string>().empty());

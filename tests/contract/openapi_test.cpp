@@ -11,8 +11,8 @@ using namespace coursegate;
 
 namespace {
 
-using operations =
-    std::map<std::string, std::string>; // "GET /v1/guests" -> the scope that a key needs, or "none"
+// "GET /v1/guests" -> the scope that a key needs, or "none"
+using operations = std::map<std::string, std::string>;
 
 operations declared_operations(const slices::slice& slice)
 {

@@ -69,8 +69,8 @@ struct account_facts
     std::vector<purchase> purchases{};
     std::set<course_name> closed_courses{};
     std::map<course_name, moment> ends{};
-    std::set<course_name>
-        doubtful_courses{}; // the documents allow both that a date or a closure applies, and that none does
+    // The documents allow both that a date or a closure applies, and that none does.
+    std::set<course_name> doubtful_courses{};
 };
 
 // A manual decision about one lesson.

@@ -38,8 +38,8 @@ private:
     sandbox::project project_{"key", "The author's project"};
     sandbox::same_email_handling same_email_ = sandbox::same_email_handling::second;
     std::optional<outage> outage_;
-    std::chrono::seconds
-        elapsed_{}; // The database's times have moved back by so much, so this clock is ahead of them.
+    // The database's times have moved back by so much, so this clock is ahead of them.
+    std::chrono::seconds elapsed_{};
     int call_count_ = 0;
 };
 

@@ -511,8 +511,8 @@ bool connection::has_exchange(const std::string& name)
 
 void connection::open_inspection_channel()
 {
-    amqp_maybe_release_buffers(
-        state_); // frees earlier replies: an inspecting caller never calls read_pending_frames()
+    // Frees earlier replies: an inspecting caller never calls read_pending_frames().
+    amqp_maybe_release_buffers(state_);
     if (second_channel_)
         return;
     amqp_channel_open(state_, inspection_channel);

@@ -25,8 +25,8 @@ constexpr std::size_t max_outstanding = 1'000;
 // How long confirmed events are kept. A queue whose bindings were removed misses events until the topology guard
 // notices; then all kept events are resent under the same ids.
 constexpr std::chrono::seconds sent_retention = topology_guard::check_interval + std::chrono::seconds(15);
-constexpr std::size_t max_retained_events =
-    25'000; // enough for 1,250 a second until the topology guard reports
+// Enough for 1,250 a second until the topology guard reports.
+constexpr std::size_t max_retained_events = 25'000;
 constexpr std::chrono::seconds missed_check_interval{5};
 constexpr std::chrono::seconds refused_for{5};
 
@@ -99,8 +99,8 @@ struct publisher::impl final : worker, broker_listener
 
     std::deque<outgoing_message> waiting;
     confirm_window<outgoing_message> outstanding{max_outstanding};
-    bool sends_singly =
-        false; // a confirm timed out: send one message at a time until the broker confirms again
+    // A confirm timed out: send one message at a time until the broker confirms again.
+    bool sends_singly = false;
     bool socket_full = false;
     std::string refusal; // why the broker closed the channel; names the forbidden routing key
     // By routing key. Until then the key is refused locally, because each attempt would close the channel

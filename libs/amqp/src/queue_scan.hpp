@@ -39,9 +39,9 @@ public:
     explicit sender(settings options); // throws base::dependency_down
     ~sender() override;
 
-    void send(const routed_copy& routed,
-        std::function<void()> arrived); // `arrived` runs later, when the copy is in a queue
-    void wait_for_all_confirms();       // waits for all confirms
+    // `arrived` runs later, when the copy is in a queue
+    void send(const routed_copy& routed, std::function<void()> arrived);
+    void wait_for_all_confirms(); // waits for all confirms
 
 private:
     struct pending_copy

@@ -139,8 +139,8 @@ void bind_all(connection& broker, const settings& options, const topology& topol
             broker.bind(name, copies_exchange(options.prefix, full), name);
         bind_to_events(broker, options, queue);
     }
-    broker.bind_exchange(
-        listeners_exchange(options.prefix), events_exchange(options.prefix), "#"); // last: lets events pass
+    // Last: lets events pass.
+    broker.bind_exchange(listeners_exchange(options.prefix), events_exchange(options.prefix), "#");
 }
 
 void declare_all(connection& broker, const settings& options, const topology& topology)

@@ -12,8 +12,8 @@ void check_topology(const topology& topology);
 
 // All throw connection_lost, refused_by_broker (a queue that exists with other arguments, no permission).
 void declare_all(connection& broker, const settings& options, const topology& topology);
-void bind_all(
-    connection& broker, const settings& options, const topology& topology); // the last step of declare_all
+// The last step of declare_all.
+void bind_all(connection& broker, const settings& options, const topology& topology);
 void bind_to_events(connection& broker, const settings& options, const queue& queue);
 
 // The binding arguments (headers) for one of a queue's `queue_binding_ids`.

@@ -59,8 +59,8 @@ struct topology_guard::impl
     std::unique_ptr<connection> link;
     inspector messages;
     std::set<std::string> unconsumed; // queues that had messages and no consumer at the last check
-    std::uint64_t unsubscribed_count =
-        0; // events left in the `unrouted` queue because no queue subscribes to them
+    // Events left in the `unrouted` queue because no queue subscribes to them.
+    std::uint64_t unsubscribed_count = 0;
 };
 
 topology_guard::topology_guard(settings options, topology topology)

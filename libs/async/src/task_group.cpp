@@ -34,8 +34,8 @@ struct task_group::impl
     bool closing = false;
     bool cancelled = false;
     std::list<std::shared_ptr<entry>> entries;
-    std::vector<std::shared_ptr<asio::steady_timer>>
-        waiting; // pending close() calls; each waits for the last entry
+    // Pending close() calls; each waits for the last entry.
+    std::vector<std::shared_ptr<asio::steady_timer>> waiting;
 
     void on_task_ended(const std::shared_ptr<entry>& child, const std::exception_ptr& failure)
     {

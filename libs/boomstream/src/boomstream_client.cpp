@@ -73,8 +73,8 @@ async::task<call_result<T>> boomstream_client::call_api(endpoint target, const n
     request.max_response_bytes = target.max_response_bytes;
     if (method == "listbuyers") {
         request.deadline = settings_.deadline * buyer_list_deadline_factor;
-        request.upstream =
-            "boomstream-lists"; // a list that keeps failing must not open the circuit for grants
+        // A list that keeps failing must not open the circuit for grants.
+        request.upstream = "boomstream-lists";
     }
     auto sent = co_await web_.send(std::move(request));
     if (sent.has_value()) {

@@ -30,8 +30,8 @@ TEST_CASE("dates of Boomstream are read as Moscow time")
     CHECK(parse_moscow_time("2025-12-31 19:00:10").value() == parse_time("2025-12-31T16:00:10Z"));
     CHECK(parse_moscow_time("2025-12-31T19:00:10").value() == parse_time("2025-12-31T16:00:10Z"));
     CHECK(parse_moscow_time("2026-01-01 01:00:00").value() == parse_time("2025-12-31T22:00:00Z"));
-    CHECK(parse_moscow_time("2024-02-29").value() ==
-          parse_time("2024-02-29T20:59:59Z")); // a date alone ends with its day
+    // A date alone ends with its day.
+    CHECK(parse_moscow_time("2024-02-29").value() == parse_time("2024-02-29T20:59:59Z"));
 }
 
 TEST_CASE("an empty date means no expiry")

@@ -168,8 +168,8 @@ TEST_CASE("deleting a buyer that does not exist succeeds")
           "misconfigured");
     CHECK(outcome_of(parse_as_revoke(200, R"({"Status":"Failed","Message":"No"})")) == "rejected");
     CHECK(outcome_of(parse_as_revoke(200, R"({})")) == "unknown");
-    CHECK(outcome_of(parse_as_revoke(404, "<html>not found</html>")) ==
-          "rejected"); // a wrong URL proves nothing
+    // A wrong URL proves nothing.
+    CHECK(outcome_of(parse_as_revoke(404, "<html>not found</html>")) == "rejected");
     CHECK(outcome_of(parse_as_revoke(500, "")) == "unknown");
 }
 

@@ -120,8 +120,8 @@ private:
         out.last_synced_text = last_sync_text(studied);
         out.last_read_at = studied.enrollment ? studied.enrollment->last_read_at : std::nullopt;
         const auto waits = view_.estimates.find(studied.course.id);
-        const bool teaches =
-            studied.enrollment && studied.enrollment->is_teacher; // there are no results to read
+        // There are no results to read.
+        const bool teaches = studied.enrollment && studied.enrollment->is_teacher;
         if (studied.course.state == course_state::connected) {
             out.can_refresh_progress = view_.student.stepik_user_id.has_value() && !teaches &&
                                        !must_connect(studied) && waits == view_.estimates.end();

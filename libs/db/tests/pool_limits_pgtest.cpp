@@ -38,8 +38,8 @@ TEST_CASE("calls fail as unavailable within seconds during an outage, and the po
     between.reset_connections();
     const auto before = between.accepted_connections();
     std::thread back([&] {
-        testkit::eventually(
-            3s, [&] { return between.accepted_connections() >= before + 3; }); // it has tried, and again
+        // It has tried, and again.
+        testkit::eventually(3s, [&] { return between.accepted_connections() >= before + 3; });
         between.set_refusing(false);
     });
     transact(fixture.loop, pool, [](db::transaction& tx) { tx.exec(insert_item, 2, "two"); });
@@ -61,8 +61,8 @@ TEST_CASE("connection attempts to a refusing server are throttled, however many 
     const auto before = between.accepted_connections();
     CHECK(before < 20);
     CHECK_THROWS_AS(check(), db::unavailable); // three seconds
-    CHECK(between.accepted_connections() <=
-          before + 8); // each try is two: the second finds out whether anybody is there
+    // Each try is two: the second finds out whether anybody is there.
+    CHECK(between.accepted_connections() <= before + 8);
     stop(fixture.loop, pool);
 }
 

@@ -154,8 +154,8 @@ async::task<bool> connection::send_response(exchange& current, response& reply)
     timed_out_ = false;
     watchdog_->set_deadline(core_->settings.write_deadline);
     const bool bodiless = current.request.method == "HEAD" || has_no_body(reply.status);
-    const auto top =
-        format_head(current, reply, false); // has the full Content-Length, even if only half the body follows
+    // Has the full Content-Length, even if only half the body follows.
+    const auto top = format_head(current, reply, false);
     std::string_view body = bodiless ? std::string_view{} : std::string_view(reply.body);
     if (reply.abort == abort_kind::truncated)
         body = body.substr(0, body.size() / 2);

@@ -51,8 +51,8 @@ private:
 
     std::vector<route> routes_;
     std::vector<pattern> patterns_; // one per route, most literal first
-    std::unordered_map<std::size_t, std::vector<std::size_t>>
-        by_length_; // segments → patterns_, in that order
+    // Segments → patterns_, in that order.
+    std::unordered_map<std::size_t, std::vector<std::size_t>> by_length_;
 };
 
 } // namespace coursegate::http

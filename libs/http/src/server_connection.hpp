@@ -41,8 +41,8 @@ private:
         lingering, // the last response is sent; discarding what the peer still sends
     };
 
-    async::task<bool> read_request(
-        exchange& current); // false: nothing to send, close. A refusal is current.refusal.
+    // False: nothing to send, close. A refusal is current.refusal.
+    async::task<bool> read_request(exchange& current);
     // Returns true, for read_request().
     static bool reject_request(exchange& current, int status, std::string slug, std::string message);
     static bool reject_large_header(exchange& current);

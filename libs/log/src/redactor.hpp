@@ -33,8 +33,8 @@ private:
 
     static constexpr std::size_t head = 4; // patterns are at least this long
     std::bitset<4096> heads_; // by a hash of the first four bytes: rules out nearly every position
-    std::unordered_map<std::uint32_t, std::vector<std::string>>
-        patterns_; // by the first four bytes, longest first
+    // By the first four bytes, longest first.
+    std::unordered_map<std::uint32_t, std::vector<std::string>> patterns_;
     std::vector<std::string> secrets_;
 };
 

@@ -44,8 +44,8 @@ inline claimed_batch read_claimed_batch(const pqxx::result& rows)
         message.body = std::string(row[6].c_str(), row[6].size());
         all.emplace_back(db::get<std::int64_t>(row, "id"), std::move(message));
     }
-    std::sort(all.begin(), all.end(),
-        [](const auto& a, const auto& b) { return a.first < b.first; }); // RETURNING has no order
+    // RETURNING has no order.
+    std::sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
     claimed_batch out;
     out.ids.reserve(all.size());
     out.messages.reserve(all.size());

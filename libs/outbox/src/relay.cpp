@@ -102,8 +102,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
         bool lost_track = false;
         bool broker_down = false;
         bool claims = false; // there may be rows that nobody has claimed
-        bool was_last_batch_handoff =
-            false; // the last batch came from the handoff queue, so the table is next
+        // The last batch came from the handoff queue, so the table is next.
+        bool was_last_batch_handoff = false;
     };
 
     impl(async::executor ex, db::pool& database, events::publisher& destination, relay_settings configured)
@@ -224,8 +224,8 @@ struct relay::impl : std::enable_shared_from_this<relay::impl>
             if (static_cast<int>(batch.ids.size()) == options.batch)
                 wake(true);
             if (batch.ids.empty()) {
-                worker.claims =
-                    worker.lost_track; // after a failed settle_and_claim() the pause is over: retry
+                // After a failed settle_and_claim() the pause is over: retry.
+                worker.claims = worker.lost_track;
                 co_return worker.lost_track || !handed->empty();
             }
         }

@@ -389,8 +389,8 @@ TEST_CASE("during a broker outage the relay probes with one row, then resumes at
     outbox::relay relay(fixture.loop.get_executor(), pool, out, settings);
     fixture.run([&] { return relay.start(); });
     fixture.wait_until(3s, [] { return false; });
-    CHECK(
-        asked <= 2 * settings.batch + 40); // one full batch per worker, then single rows with growing pauses
+    // One full batch per worker, then single rows with growing pauses.
+    CHECK(asked <= 2 * settings.batch + 40);
     CHECK(fixture.outbox_row_count() == 1000);
     away = false;
     CHECK(fixture.wait_until(20s, [&] { return out.arrived.size() == 1000; }));
@@ -547,7 +547,7 @@ TEST_CASE("two relays with lost confirms, refusals and cut connections lose noth
     }
     CHECK(lost == 0);
     CHECK(in_doubt <= cuts);
-    CHECK(doubled <= static_cast<std::size_t>(
-                         cuts * 6 * settings.batch)); // workers of both relays at the moment of a cut
+    // Workers of both relays at the moment of a cut.
+    CHECK(doubled <= static_cast<std::size_t>(cuts * 6 * settings.batch));
     CHECK(fixture.outbox_row_count() == 0);
 }

@@ -168,8 +168,8 @@ page::page(double width, double height, const std::string& title, const std::str
         cairo_pdf_surface_create_for_stream(append_bytes, &drawing_->bytes, width, height));
     const std::unique_ptr<char, deleter<g_free>> valid_title(g_utf8_make_valid(title.c_str(), -1));
     const auto exact = base::to_iso8601(made_at);
-    const auto date =
-        exact.substr(0, exact.find('.')) + "Z"; // Cairo garbles a date with fractions of a second
+    // Cairo garbles a date with fractions of a second.
+    const auto date = exact.substr(0, exact.find('.')) + "Z";
     cairo_pdf_surface_set_metadata(drawing_->surface.get(), CAIRO_PDF_METADATA_TITLE, valid_title.get());
     cairo_pdf_surface_set_metadata(drawing_->surface.get(), CAIRO_PDF_METADATA_CREATE_DATE, date.c_str());
     drawing_->begin(language);

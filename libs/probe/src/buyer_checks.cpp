@@ -11,8 +11,8 @@
 namespace coursegate::probe {
 namespace {
 
-constexpr int visitors_devices =
-    1'000'000; // what boomstream-grant allows the visitors' buyer of a free lesson
+// What boomstream-grant allows the visitors' buyer of a free lesson.
+constexpr int visitors_devices = 1'000'000;
 
 // Boomstream may keep only the day.
 bool has_expiry(const boomstream::listed_buyer& entry, base::time_point end)

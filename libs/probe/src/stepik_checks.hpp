@@ -36,8 +36,8 @@ private:
 
     // With the author's application: stepik_checks.cpp
     async::task<bool> read_structure();
-    void check_fields(
-        const std::string& list, const std::vector<std::string>& fields); // of the last response
+    // Of the last response.
+    void check_fields(const std::string& list, const std::vector<std::string>& fields);
     async::task<void> check_gradebook();
     void check_tasks(const stepik::grades_page& page);
     void check_reviews(const stepik::grades_page& page);

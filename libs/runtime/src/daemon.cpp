@@ -244,8 +244,8 @@ struct daemon::impl
 
     void start_timer(timer& periodic)
     {
-        periodic.last_success_at =
-            steady_clock::now(); // the limit counts from the start until the first good tick
+        // The limit counts from the start until the first good tick.
+        periodic.last_success_at = steady_clock::now();
         timers_running.spawn("timer " + periodic.name, [this, &periodic] { return run_timer(periodic); });
     }
 

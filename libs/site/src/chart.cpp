@@ -104,8 +104,8 @@ nlohmann::json bar_json(const chart& graph, std::size_t point, std::int64_t from
         const auto percent = std::to_string(points * 100 / static_cast<double>(graph.points.size()));
         return percent.substr(0, percent.find('.') + 3) + "%";
     };
-    const double width =
-        std::min(0.64, 0.06 * static_cast<double>(graph.points.size())); // a few bars stay slim
+    // A few bars stay slim.
+    const double width = std::min(0.64, 0.06 * static_cast<double>(graph.points.size()));
     return {{"x", share(static_cast<double>(point) + (1 - width) / 2)}, {"width", share(width)},
         {"y", svg_percent(std::max<std::int64_t>(plot_height - to, 0))}, {"height", svg_percent(to - from)},
         {"current", false}};
@@ -134,8 +134,8 @@ nlohmann::json shape_json(const chart& graph, const chart_series& series, const 
 
 void add_marks(nlohmann::json& out, const chart& graph, const value_axis& axis)
 {
-    constexpr std::int64_t badge_width = 90,
-                           badge_height = 130; // in a plot on a phone, in tenths of a per cent
+    // In a plot on a phone, in tenths of a per cent.
+    constexpr std::int64_t badge_width = 90, badge_height = 130;
     auto bars = nlohmann::json::array();
     std::vector<std::pair<std::int64_t, std::int64_t>> badges;
     for (const auto& mark : graph.marks) {

@@ -58,8 +58,8 @@ bool are_literal_asterisks(char32_t before, char32_t after)
 {
     const bool is_in_word = (is_word_character(before) || is_among(before, U")]}")) &&
                             (is_word_character(after) || is_among(after, U"([{"));
-    const bool is_enclosed =
-        is_among(before, U"(['\"") && is_among(after, before == after ? U"'\"" : U")]"); // count(*)
+    // count(*)
+    const bool is_enclosed = is_among(before, U"(['\"") && is_among(after, before == after ? U"'\"" : U")]");
     const bool is_in_path = (before == U'/' && is_among(after, U" ./")) || (before == U' ' && after == U'/');
     const bool is_keycap = after == U'\uFE0F' || after == U'\u20E3';
     return is_in_word || is_enclosed || is_in_path || is_keycap;

@@ -12,8 +12,8 @@ constexpr std::string_view text_begin = "{{#t}}";
 constexpr std::string_view text_end = "{{/t}}";
 constexpr std::string_view part_begin = "{{> ";
 constexpr std::string_view title_begin = "{{! title: ";
-constexpr std::string_view inline_mark =
-    "{{! inline }}"; // begins a partial that needs no line break after it
+// Begins a partial that needs no line break after it.
+constexpr std::string_view inline_mark = "{{! inline }}";
 constexpr std::string_view tag_end = "}}";
 
 [[noreturn]] void throw_template_error(const std::string& name, const std::string& problem)

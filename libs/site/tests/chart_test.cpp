@@ -43,8 +43,8 @@ TEST_CASE("a chart's scale starts at zero, has round steps and covers every valu
 TEST_CASE("a chart's legend names exactly what is drawn, and its table has the values")
 {
     auto graph = sample_chart();
-    graph.series.push_back(
-        {"Before", chart_style::comparison, {std::nullopt, 5, 9, 99}}); // longer than the chart
+    // Longer than the chart.
+    graph.series.push_back({"Before", chart_style::comparison, {std::nullopt, 5, 9, 99}});
     graph.series.push_back({"Nothing", chart_style::line, {0, 0}});
     graph.marks = {{1, 40}};
     graph.marks_name = "Drops";

@@ -221,8 +221,8 @@ TEST_CASE("a daemon reads more than 4 KB only where web-gateway has announced th
             sign_caller(token, {"POST", secret_path, long_body}, sample_caller()));
         return testkit::run(daemon.loop, [&] { return daemon.web.send(request); }).value().status;
     };
-    CHECK(
-        announced(token, secret_path, long_body.size(), 0) == 401); // read, and not the body that was signed
+    // Read, and not the body that was signed.
+    CHECK(announced(token, secret_path, long_body.size(), 0) == 401);
     CHECK(announced(token, secret_path, long_body.size(), 120) == 413);
     CHECK(announced(token, secret_path, 5000, 0) == 413);
     CHECK(announced(token, "/guests", long_body.size(), 0) == 413);

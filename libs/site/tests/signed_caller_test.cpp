@@ -117,7 +117,7 @@ TEST_CASE("a signature is accepted once during its lifetime, and not after a res
     CHECK(guard.is_first_use(sample_signed_header(), noon, noon));
     CHECK(guard.is_first_use(sample_signed_header() + "x", noon, noon + 1s));
     CHECK_FALSE(guard.is_first_use(sample_signed_header(), noon, noon + 60s));
-    CHECK(guard.is_first_use(
-        sample_signed_header(), noon, noon + 63s)); // forgotten: read_caller() refuses it by now
+    // Forgotten: read_caller() refuses it by now.
+    CHECK(guard.is_first_use(sample_signed_header(), noon, noon + 63s));
     CHECK_FALSE(replay_guard(noon + 1s).is_first_use(sample_signed_header(), noon, noon + 2s));
 }

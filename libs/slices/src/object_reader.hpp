@@ -39,8 +39,8 @@ public:
     void reject_unknown(const std::set<std::string_view>& known_keys) const;
 
     bool has(const char* name) const;
-    std::string text(
-        const char* name, const text_format& format) const; // required; the members below are optional
+    // required; the members below are optional
+    std::string text(const char* name, const text_format& format) const;
     std::vector<std::string> texts(const char* name, const text_format& format) const;
     int number(const char* name, int fallback) const; // 1 or more
     bool flag(const char* name) const;

@@ -174,8 +174,8 @@ route read_route(const object_reader& reader)
     out.uses_microphone = has(uses, "microphone");
     out.uses_video = has(uses, "video");
     out.uses_wasm = has(uses, "wasm");
-    const bool suits_app =
-        !out.uses_camera && !out.uses_microphone && !out.uses_wasm; // its shell allows video
+    // Its shell allows video.
+    const bool suits_app = !out.uses_camera && !out.uses_microphone && !out.uses_wasm;
     if (!uses.empty() && (is_api || (out.app && !suits_app) || out.open_to == audience::providers))
         reader.throw_invalid("uses", "is allowed only on pages outside the Mini App");
     return out;

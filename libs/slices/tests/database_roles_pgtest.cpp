@@ -303,8 +303,8 @@ TEST_CASE("two databases of one server give the same role its rights at the same
 {
     testkit::database here;
     own_role role(here);
-    testkit::database
-        other_database; // gone before the role, which could not be dropped while it has rights there
+    // Gone before the role, which could not be dropped while it has rights there.
+    testkit::database other_database;
     const auto& slice = slices::all().front();
     const auto apply_often = [&](testkit::database& database) {
         for (int i = 0; i < 20; ++i)

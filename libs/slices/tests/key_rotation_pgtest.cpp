@@ -153,8 +153,8 @@ TEST_CASE("HMACs stay when SECRET_KEY changes, also those from before they had a
         return keys.hmac("code", "123456789");
     };
     const auto first = hmac("o");
-    CHECK(
-        first != make_keyring("o").hmac("code", "123456789")); // SECRET_KEY alone is not enough to compute it
+    // SECRET_KEY alone is not enough to compute it.
+    CHECK(first != make_keyring("o").hmac("code", "123456789"));
     CHECK(hmac("no") == first);
     CHECK_THROWS_AS(hmac("n"), base::bad_configuration); // it has not been re-encrypted yet
 

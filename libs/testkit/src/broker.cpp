@@ -33,8 +33,8 @@ broker::broker(const amqp::topology& topology, bool settle) : impl_(std::make_un
     options.connection_name = "testkit";
     // Allows for a busy disk; below the outbox's claim.
     options.confirm_deadline = std::chrono::milliseconds(20'000);
-    options.connect_timeout =
-        std::chrono::milliseconds(30'000); // beside other tests a login has taken over 3 s
+    // Beside other tests a login has taken over 3 s.
+    options.connect_timeout = std::chrono::milliseconds(30'000);
     options.probe_interval = std::chrono::seconds(2);
     amqp::declare_topology(options, topology);
     if (settle)

@@ -9,8 +9,8 @@
 namespace coursegate::testkit {
 namespace {
 
-constexpr std::int64_t max_table_bytes =
-    256 * 1024; // VACUUM does not shrink indexes, which would change plans
+// VACUUM does not shrink indexes, which would change plans.
+constexpr std::int64_t max_table_bytes = 256 * 1024;
 
 constexpr db::statement select_used_tables{"testkit.select_used_tables", R"(
     select oid::regclass::text as name, pg_relation_size(oid) as bytes from pg_class

@@ -21,8 +21,8 @@ std::string format_phrase(const localizer& tr, const time_writer& time, const ph
         args.emplace_back("list", join_phrases(tr, time, sentence.list, "; "));
     if (!sentence.plural.empty())
         return tr.plural(sentence.text, sentence.plural, sentence.count, args);
-    const bool quotes_braces =
-        args.empty() && sentence.text.find('{') != sentence.text.npos; // they are not placeholders
+    // They are not placeholders.
+    const bool quotes_braces = args.empty() && sentence.text.find('{') != sentence.text.npos;
     return sentence.text.empty() || quotes_braces ? sentence.text : tr.text(sentence.text, args);
 }
 

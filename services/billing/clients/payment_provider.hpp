@@ -79,10 +79,10 @@ struct payment_request
     std::optional<std::int64_t> telegram_id{}; // the buyer's, if the buyer has linked Telegram
     std::string return_url;                    // where the buyer comes back to
     base::time_point expires_at{};
-    bool should_close =
-        false; // the order's seats are free again: fetch_payment() closes an open payment, if it can
-    bool is_prepayment =
-        false; // for the receipt; in a refund request: no final receipt has settled this payment
+    // The order's seats are free again: fetch_payment() closes an open payment, if it can.
+    bool should_close = false;
+    // For the receipt; in a refund request: no final receipt has settled this payment.
+    bool is_prepayment = false;
     bool saves_method = false;           // the buyer has agreed to automatic renewal
     std::string saved_method{};          // the token to charge without the buyer; empty: the buyer pays
     base::time_point chargeable_since{}; // no earlier call can have made this charge before then
@@ -102,8 +102,8 @@ inline std::optional<base::uuid> payment_id_from_reference(std::string_view refe
 // The provider's response about a payment.
 struct payment_response
 {
-    bool is_known =
-        true; // false: the call's outcome is unknown, and of the fields below only `last_error` counts
+    // False: the call's outcome is unknown, and of the fields below only `last_error` counts.
+    bool is_known = true;
     std::optional<payment_trigger> transition{}; // nothing: no change
     std::string provider_object_id{};
     std::string pay_url{};              // where the buyer pays, or
@@ -120,8 +120,8 @@ struct payment_response
     std::string saved_method{};       // of a succeeded payment: the token for charging the payer again
     std::string saved_method_label{}; // "Visa •••• 4242"
     bool is_renewal_rejected = false; // the provider does not let this account save payment methods
-    bool is_charge_rejected =
-        false; // of an unknown outcome: a saved method was not charged, by no fault of the buyer
+    // Of an unknown outcome: a saved method was not charged, by no fault of the buyer.
+    bool is_charge_rejected = false;
 };
 
 struct refund_request
@@ -221,8 +221,8 @@ public:
 
     virtual provider_kind kind() const = 0;
     virtual bool supports_currency(currency currency) const = 0;
-    virtual std::chrono::minutes payment_window()
-        const = 0; // how long an order stays open for the buyer's money
+    // How long an order stays open for the buyer's money.
+    virtual std::chrono::minutes payment_window() const = 0;
 
     // Tests the settings and the secret. Throws `request_error` naming the wrong setting ("shop_id", "secret"), or
     // base::dependency_down if the provider is unreachable.

@@ -327,8 +327,8 @@ async::task<refund_response> stripe::find_in_stripe_list(
 {
     auto path = "/refunds?payment_intent=" + base::percent_encode(request.payment.provider_object_id);
     const auto reply = co_await get_all_pages(account, std::move(path));
-    const bool is_unknown_to_provider =
-        is_final_rejection(reply) && !reply.is_auth_error(); // the key is another account's now
+    // The key is another account's now.
+    const bool is_unknown_to_provider = is_final_rejection(reply) && !reply.is_auth_error();
     if (!reply.is_ok() && !is_unknown_to_provider)
         co_return unknown_outcome_response<refund_response>(reply);
     // A failed refund with our id may be an earlier request's, which staff have asked to repeat.

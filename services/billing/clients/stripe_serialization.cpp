@@ -196,8 +196,8 @@ payment_response parse_checkout_session(const nlohmann::json& session)
     else if (status == "complete" &&                                                      // provider's word
              (intent_status == "requires_payment_method" || intent_status == "canceled")) // provider's word
     {
-        out.transition =
-            payment_trigger::cancelled; // a bank debit that failed after the buyer had left the page
+        // A bank debit that failed after the buyer had left the page.
+        out.transition = payment_trigger::cancelled;
         out.detail = fields::json_text(fields::json_member(intent, "last_payment_error"), "decline_code");
     }
     else if (status == "open" || status == "complete") // provider's word

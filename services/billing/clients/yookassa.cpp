@@ -235,8 +235,8 @@ provider_refund parse_provider_refund(const nlohmann::json& object)
 {
     provider_refund out{fields::json_text(object, "id"), fields::json_text(object, "payment_id"),
         parse_amount_object(object), parse_time_field(object, "created_at")};
-    const auto description =
-        fields::json_text(object, "description"); // refund_description() ends with our id
+    // refund_description() ends with our id
+    const auto description = fields::json_text(object, "description");
     if (const auto id = base::parse_uuid(description.substr(description.rfind(' ') + 1)); id.has_value())
         out.refund_id = *id;
     return out;
@@ -459,8 +459,8 @@ async::task<refund_response> yookassa::handle_refund_rejection(
 {
     auto path = "/payments/" + base::percent_encode(request.payment.provider_object_id);
     const auto reply = co_await get(account, std::move(path));
-    const bool is_unknown_to_provider =
-        reply.is_rejected() && !reply.is_auth_error(); // the account now points to another shop
+    // The account now points to another shop.
+    const bool is_unknown_to_provider = reply.is_rejected() && !reply.is_auth_error();
     if (!reply.is_ok() && !is_unknown_to_provider)
         co_return unknown_outcome_response<refund_response>(reply);
     const auto amount = parse_amount_object(reply.body);

@@ -8,8 +8,8 @@
 
 namespace coursegate::billing {
 
-inline constexpr int max_order_quantity =
-    10; // in one order; the table `orders` and quantity_limit() repeat it
+// In one order; the table `orders` and quantity_limit() repeat it.
+inline constexpr int max_order_quantity = 10;
 
 // Prorates `total` for `quantity` out of `total_quantity` items, rounded down. The full quantity gets the whole amount, so
 // successive shares of the remainder add up exactly.

@@ -69,8 +69,8 @@ struct renewal_state
 {
     base::time_point now{};
     base::time_point renews_at{};
-    base::time_point
-        next_period_at{}; // the end of the paid term, or the date to which the renewal is postponed
+    // The end of the paid term, or the date to which the renewal is postponed.
+    base::time_point next_period_at{};
     base::time_point access_until{}; // including the grace
     bool is_yearly = false;
     bool is_charged_by_provider = false; // Stars

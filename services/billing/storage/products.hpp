@@ -112,8 +112,8 @@ BOOST_DESCRIBE_STRUCT(promo_code, (),
     (code_id, seller_id, code, product_id, max_redemptions, max_per_person, until, redemption_count,
         is_enabled))
 
-std::vector<promo_code> list_promo_codes(
-    db::transaction& tx, const base::uuid& seller_id); // the newest first
+// The newest first.
+std::vector<promo_code> list_promo_codes(db::transaction& tx, const base::uuid& seller_id);
 std::optional<promo_code> find_promo_code(
     db::transaction& tx, const base::uuid& seller_id, std::string_view raw_code);
 // Inserts or updates the code by its id, and leaves `taken` unchanged. Throws `request_error`: naming "code",

@@ -161,8 +161,8 @@ TEST_CASE(
 TEST_CASE("a buyer is redirected to the provider, pays, and returns to unlocked videos", "[buyer]")
 {
     storefront_fixture shop;
-    const auto page =
-        shop.get_page("/shop?course=5&lesson=501"); // the buy link of a locked lesson: there is one product
+    // The buy link of a locked lesson: there is one product.
+    const auto page = shop.get_page("/shop?course=5&lesson=501");
     CHECK(page_contains(page, "Buy for 1,500"));
     const auto location = shop.submit_checkout(page);
     CHECK(shop.submit_checkout(page) == location); // a double click
@@ -520,8 +520,8 @@ TEST_CASE(
 {
     storefront_fixture shop;
     shop.enable_stripe();
-    CHECK(shop.form_field_value(shop.get_page("/shop?course=5"), "payment_method")
-            .ends_with(" USD 2000")); // she reads English
+    // She reads English.
+    CHECK(shop.form_field_value(shop.get_page("/shop?course=5"), "payment_method").ends_with(" USD 2000"));
     const auto location = shop.submit_checkout(
         shop.get_page("/shop/" + base::to_string(shop.product) + "?payment_method=yookassa%20RUB%20150000"));
     const auto purchase = location.substr(0, location.find('?'));
@@ -538,9 +538,9 @@ TEST_CASE(
             .value_or("");
     };
     pays("transfer");
-    CHECK(page_contains(
-        shop.get_page(pays("yookassa")), "url=https://pay.test/" + card)); // back to the first choice
-    CHECK(pays("stripe USD 1") == purchase);                               // not a price of ours
+    // Back to the first choice.
+    CHECK(page_contains(shop.get_page(pays("yookassa")), "url=https://pay.test/" + card));
+    CHECK(pays("stripe USD 1") == purchase); // not a price of ours
     const auto in_dollars = pays("stripe USD 2000");
     CHECK(pays("stripe USD 2000") == in_dollars); // a double click
     CHECK(page_contains(shop.get_page(in_dollars), "url=https://checkout.test/cs_0"));
@@ -569,8 +569,8 @@ TEST_CASE("a payment method is not offered outside its limits or when it is disa
         "insert into billing.promo_codes (code_id, seller_id, code, percent) select gen_random_uuid(), seller_id, 'ALMOST', 99 from billing.sellers");
     shop.sql("insert into billing.promo_codes (code_id, seller_id, code, amount, currency)"
              " select gen_random_uuid(), seller_id, 'TEN', 1000, 'RUB' from billing.sellers");
-    CHECK(shop.form_field_value(shop.get_page(path + "?code=TEN"), "payment_method") ==
-          "yookassa RUB 4000");                                // the other currencies have no discount
+    // The other currencies have no discount.
+    CHECK(shop.form_field_value(shop.get_page(path + "?code=TEN"), "payment_method") == "yookassa RUB 4000");
     const auto reduced = shop.get_page(path + "?code=ALMOST"); // 0.50 rubles, 20 cents, 0.2 USDT
     CHECK(page_contains(reduced, "value=\"crypto_pay USDT 200000\""));
     for (const auto* method : {"value=\"yookassa", "value=\"stripe"})
@@ -780,8 +780,8 @@ TEST_CASE(
     CHECK_FALSE(is_promoted());
     CHECK(page_contains(shop.gateway.get(shop.add_visitor("eve@example.org"), "/shop").text, "1,500"));
 
-    shop.sql(
-        "update billing.seller_courses set purchase_required_since = now()"); // lesson 503 will get a video
+    // Lesson 503 will get a video.
+    shop.sql("update billing.seller_courses set purchase_required_since = now()");
     CHECK(is_promoted());
     shop.sql(
         "update billing.seller_courses set purchase_required_since = null;"

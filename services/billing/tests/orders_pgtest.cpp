@@ -232,8 +232,8 @@ TEST_CASE("an order keeps its unlock mode, whatever changes afterwards")
     CHECK(shop.reload_order(late).unlock_mode == unlock_mode::on_progress);
     CHECK(follows_unlock_rules(late) == "true");
     CHECK(has_to_enrol(late));
-    CHECK(
-        shop.place_order_or_throw(anna, "lesson").unlock_mode == unlock_mode::immediate); // more than she has
+    // More than she has.
+    CHECK(shop.place_order_or_throw(anna, "lesson").unlock_mode == unlock_mode::immediate);
 }
 
 TEST_CASE("order numbers start at 1 for each seller, and orders are found by every identifier")
@@ -324,8 +324,8 @@ TEST_CASE("deleting an account anonymizes its orders, and merging accounts moves
     shop.sql("update accounts.users set deleted_at = now(), merged_into = '" +
              shop_fixture::uuid_text(other) + "' where id = '" + shop_fixture::uuid_text(anna) + "'");
     const runtime::account_hooks hooks{.merge = reassign_orders, .erase = anonymize_buyer};
-    shop.transact(
-        [&](db::transaction& tx) { runtime::apply_hooks(tx, hooks, anna); }); // an earlier event comes late
+    // An earlier event comes late.
+    shop.transact([&](db::transaction& tx) { runtime::apply_hooks(tx, hooks, anna); });
     CHECK(shop.reload_order(order).user_id == other);
     CHECK(shop.query_value("select user_id from billing.v_entitlements") == shop_fixture::uuid_text(other));
 
@@ -519,8 +519,8 @@ TEST_CASE("another daemon's item can be bought repeatedly, with consecutive term
     shop_fixture shop;
     shop.add_product("reviews", "'days', 30", 20000, "5, null, null, '01890a5d-ac96-774b-bcce-b302099a8057'");
     const auto anna = shop.add_buyer();
-    CHECK_THROWS_WITH(shop.place_order_or_throw(anna, "reviews"),
-        Catch::Contains("was refused")); // no daemon has the item yet
+    // No daemon has the item yet.
+    CHECK_THROWS_WITH(shop.place_order_or_throw(anna, "reviews"), Catch::Contains("was refused"));
     shop.sql(
         "create or replace view billing.v_goods as select text 'fulfilment' as slice,"
         " uuid '01890a5d-ac96-774b-bcce-b302099a8057' as item_id, 5::bigint as course_id, text 'Reviews' as title,"

@@ -69,8 +69,8 @@ public:
     ~payments_fixture()
     {
         testkit::run(loop, [this] { return pool.transact(check_ledger_balances); });
-        CHECK(query_value("select string_agg(description, '; ') from billing.ledger_errors") ==
-              "(none)"); // whatever has happened
+        // Whatever has happened.
+        CHECK(query_value("select string_agg(description, '; ') from billing.ledger_errors") == "(none)");
         testkit::run(loop, [this]() -> async::task<void> {
             co_await server.stop();
             co_await money.stop();

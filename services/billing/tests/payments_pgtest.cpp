@@ -425,8 +425,8 @@ TEST_CASE("an account that fails verification is not saved, and the error names 
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "2"}, {"vat_code", ""}}, "live_key") == "vat_code");
     CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "self_employed"}, {"vat_code", "4"}}, "") ==
           "vat_code");
-    CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "3"}, {"vat_code", "1"}}, "") ==
-          "none"); // the key stays
+    // The key stays.
+    CHECK(field_of({{"shop_id", "100500"}, {"tax_system", "3"}, {"vat_code", "1"}}, "") == "none");
     const auto accounts =
         shop.transact([&](db::transaction& tx) { return list_provider_accounts(tx, shop.seller); });
     CHECK(accounts.at(0).settings["tax_system"] == "3");

@@ -36,8 +36,8 @@ TEST_CASE("Crypto Pay's signature is verified against the raw body")
 TEST_CASE("Stripe's signature covers the timestamp and the body, and is valid for five minutes")
 {
     const std::string body = R"({"id":"evt_1","object":"event","type":"checkout.session.completed"})";
-    const std::string valid_signature =
-        "670e223f19f12fb09ef0441261722546140dc296175e11939853a461c6642659"; // by npm's stripe
+    // By npm's stripe.
+    const std::string valid_signature = "670e223f19f12fb09ef0441261722546140dc296175e11939853a461c6642659";
     const auto holds = [&](const std::string& header, const std::string& text, int age = 0,
                            const char* secret = "whsec_test") {
         return is_signed_by_stripe(

@@ -28,8 +28,8 @@ TEST_CASE("a purchase can renew only where its provider can repeat the price")
 {
     const money price{1500'00, currency::rub}, stars{10'000, currency::stars};
     CHECK(can_renew(provider_kind::yookassa, term::year, price, {1'00, currency::rub}));
-    CHECK_FALSE(can_renew(
-        provider_kind::yookassa, term::month, price, {0, currency::rub})); // no payment saves a card
+    // No payment saves a card.
+    CHECK_FALSE(can_renew(provider_kind::yookassa, term::month, price, {0, currency::rub}));
     CHECK_FALSE(can_renew(provider_kind::yookassa, term::month, {800'000'00, currency::rub}, price));
     CHECK_FALSE(can_renew(provider_kind::yookassa, term::days, price, price));
     CHECK_FALSE(can_renew(provider_kind::transfer, term::month, price, price));

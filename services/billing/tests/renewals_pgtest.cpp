@@ -319,8 +319,8 @@ TEST_CASE("a course that is closed for the buyer is neither sold nor renewed, un
     for (const auto* product : {"course", "module"})
         CHECK(
             shop.try_place_order(shop.make_order_input(shop.buyer, product)).refusal == order_error::blocked);
-    CHECK(shop.query_number("select count(*) from billing.v_redundant_products") ==
-          0); // no page says it is owned
+    // No page says it is owned.
+    CHECK(shop.query_number("select count(*) from billing.v_redundant_products") == 0);
     shop.transact(track_blocked_subscribers);
     CHECK(shop.query_number("select count(*) from billing.refund_offers") == 1);
     CHECK(shop.query_number(

@@ -164,8 +164,8 @@ TEST_CASE(
         " (5, 501, '" +
         stays + "', 9, 1), (5, 502, '" + stays + "', 0, 1), (6, 601, '" + stays + "', 9, 9)");
     CHECK(shop.get_page(shop.author, "").find("Duplicate purchase") == std::string::npos); // both were opened
-    shop.sql(
-        "delete from accounts.lesson_views where lesson_id = 502"); // only the payment confirmation page has played it
+    // Only the payment confirmation page has played it.
+    shop.sql("delete from accounts.lesson_views where lesson_id = 502");
     CHECK(page_has(shop.get_page(shop.author, ""), "Duplicate purchase: orders"));
     CHECK(page_has(shop.get_page(shop.author, second), "the same product from two accounts"));
     CHECK(shop.get_page(shop.author, first).find("from two accounts") == std::string::npos);
@@ -239,15 +239,15 @@ TEST_CASE("an author sets up a shop, and each setup step is checked off automati
     CHECK(shop.post_sales_form(shop.egor, "/terms", terms) == 303);
     CHECK(shop.post_sales_form(shop.egor, path + "/state", {{"state", "on_sale"}}) == 303);
     CHECK(page_has(shop.get_page(shop.egor, path), "value=\"https://site.test/shop/"));
-    CHECK(page_has(shop.get_page(shop.author, ""),
-        "Buyers check your terms of sale")); // Clara sold before there were terms
+    // Clara sold before there were terms.
+    CHECK(page_has(shop.get_page(shop.author, ""), "Buyers check your terms of sale"));
     CHECK(
         shop.query_value(
             "select amount from billing.prices r join billing.products p using (product_id) where p.seller_id = '" +
             seller + "'") == "150050");
     CHECK(page_has(shop.get_page(shop.egor, ""), "1 step to your first sale"));
-    CHECK(shop.post_sales_form(shop.author, path + "/state", {{"state", "withdrawn"}}) ==
-          404); // somebody else's
+    // Somebody else's.
+    CHECK(shop.post_sales_form(shop.author, path + "/state", {{"state", "withdrawn"}}) == 404);
 
     const seller_fixture::fields keys{
         {"seller", seller}, {"details", "Card 2200 0000 0000 0000"}, {"receipts", "nobody"}};
@@ -770,8 +770,8 @@ TEST_CASE("a team member sells in the owner's shop, and gives away only what the
     const auto payment = fixture.add_payment(order_id, provider_kind::transfer);
     fixture.poll_payment_once(payment);
     lacks(order, {"/mark-paid", "/admin/new-message"});
-    CHECK(page_has(
-        fixture.get_page(member, order), "/admin/students/")); // there the member sees only the orders
+    // There the member sees only the orders.
+    CHECK(page_has(fixture.get_page(member, order), "/admin/students/"));
     const auto arrived = [&](const site::visitor& viewer, const std::string& amount) {
         return fixture.post_sales_form(viewer, order + "/mark-paid",
             {{"once", fixture.new_id()}, {"payment", base::to_string(payment.payment_id)},

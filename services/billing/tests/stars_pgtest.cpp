@@ -204,7 +204,7 @@ TEST_CASE("a charge for an unknown invoice is a discrepancy until it is refunded
             "select count(*) from billing.outbox o where o::text ~ 'stars_(refund|cancellation)_requested'") ==
         2);
     CHECK(shop.transact(reconcile).empty());
-    shop.sql(
-        "update billing.discrepancies set settled_at = now() - interval '2 hours'"); // Telegram has not refunded it
+    // Telegram has not refunded it.
+    shop.sql("update billing.discrepancies set settled_at = now() - interval '2 hours'");
     CHECK(shop.transact(reconcile).size() == 1);
 }

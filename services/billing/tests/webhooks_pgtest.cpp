@@ -34,8 +34,8 @@ void deliver_random_webhooks(provider_kind provider, currency order_currency, in
     std::vector<std::string> objects;
     for (int i = 0; i < webhook_count / 10; ++i)
         objects.push_back(shop.begin_payment(shop.add_order(order_currency), provider));
-    testkit::run(
-        shop.loop, [&] { return shop.money.start(); }); // it polls payments while more webhooks arrive
+    // It polls payments while more webhooks arrive.
+    testkit::run(shop.loop, [&] { return shop.money.start(); });
 
     std::mt19937 dice(20261221);
     const auto any = [&](std::size_t n) {

@@ -7,8 +7,8 @@ namespace coursegate::boomstream_grant {
 
 // These three mark students for the workers.
 async::task<void> enqueue_unfinished_students(worker_context& context);
-async::task<void> enqueue_due_students(
-    worker_context& context); // expired access closes at Boomstream within 10 s
+// Expired access closes at Boomstream within 10 s.
+async::task<void> enqueue_due_students(worker_context& context);
 // Covers all students within an hour. The broker may have lost events before `receiving_since`, so a student who was
 // last reconciled earlier does not wait that long.
 async::task<void> enqueue_stale_students(worker_context& context, base::time_point receiving_since = {});

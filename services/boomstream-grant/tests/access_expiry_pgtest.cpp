@@ -135,8 +135,8 @@ TEST_CASE("a changed expiry reaches Boomstream, in both directions and without a
         co_await world.until("closed",
             [&] { return end_of("SUB11") < "2090" && end_of("SUB12") < "2090" && world.is_idle(); });
         CHECK(world.decision_reason(anna, 11) == "access_ended");
-        CHECK(world.grant_states_of(anna, 11) ==
-              "confirmed"); // and is unlocked again as soon as the expiry is extended
+        // And is unlocked again as soon as the expiry is extended.
+        CHECK(world.grant_states_of(anna, 11) == "confirmed");
         co_await set_access_expiry(world, "null");
         co_await world.until("open again", [&] {
             return end_of("SUB11") == never && end_of("SUB12") == never &&

@@ -130,8 +130,8 @@ TEST_CASE("a deleted buyer that reappears is deleted again")
         co_await wait_until_all_unlocked(world);
         const auto request = co_await world.request_manual_change(users[0], 11, false);
         co_await world.until("revoked", [&] { return world.request_state(request) == "done"; });
-        world.stub.buyers["SUB11"]["111111110"].end =
-            "2100-12-12 23:59:59"; // as if Boomstream had lost the deletebuyer
+        // As if Boomstream had lost the deletebuyer.
+        world.stub.buyers["SUB11"]["111111110"].end = "2100-12-12 23:59:59";
         const auto id = co_await world.request_audit(false, 10);
         co_await world.until("done", [&] { return audit_column_value(world, id, "state") == "done"; });
         CHECK(audit_column_value(world, id, "extra || '/' || repaired") == "1/1");
@@ -264,8 +264,8 @@ TEST_CASE("a deleted buyer that is to be added again is not deleted by the audit
         co_await wait_until_all_unlocked(world);
         const auto request = co_await world.request_manual_change(users[0], 11, false);
         co_await world.until("revoked", [&] { return world.request_state(request) == "done"; });
-        world.stub.buyers["SUB11"]["111111110"].end =
-            "2100-12-12 23:59:59"; // still listed despite the confirmed deletion
+        // Still listed despite the confirmed deletion.
+        world.stub.buyers["SUB11"]["111111110"].end = "2100-12-12 23:59:59";
         // Granted again, and the call has not gone out yet.
         world.sql(R"(
     insert into access.buyers (buyer_id, user_id, course_id, subscription_code, boom_media, state, priority,

@@ -49,8 +49,8 @@ TEST_CASE("lessons that share a subscription share one buyer and one call")
     CHECK(world.stub.calls["addbuyer"] == 1);
     CHECK(world.count_events("grant_issued") == 2);
     CHECK(world.query_number("select count(distinct buyer_ref) from access.v_grants") == 1);
-    CHECK(world.query_value("select requested_at from access.v_grants where lesson_id = 14") ==
-          "(none)"); // no call of its own
+    // No call of its own.
+    CHECK(world.query_value("select requested_at from access.v_grants where lesson_id = 14") == "(none)");
 }
 
 TEST_CASE("parts in two subscriptions are two grants")
@@ -82,8 +82,8 @@ TEST_CASE("a student without an account is granted as soon as there is one")
         e.user_id = anna;
         co_await world.deliver(e);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(world.query_value("select cause || priority from access.v_grants") ==
-              "backfillbackfill"); // the pass is older than the account
+        // The pass is older than the account.
+        CHECK(world.query_value("select cause || priority from access.v_grants") == "backfillbackfill");
     });
 }
 
@@ -129,8 +129,8 @@ TEST_CASE("a lesson without a video has a reason and no grant until a video is a
         event.lesson_ids = {11};
         co_await world.deliver(event);
         co_await world.wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(world.query_value("select priority from access.v_grants") ==
-              "backfill"); // passed before the video was there
+        // Passed before the video was there.
+        CHECK(world.query_value("select priority from access.v_grants") == "backfill");
     });
     CHECK(world.stub.count_buyers("SBXGROUP") == 1); // the course's default subscription
 }
@@ -300,8 +300,8 @@ TEST_CASE("what is unlocked stays unlocked when the rule changes, and a changed 
         CHECK(world.grant_states_of(anna, 11) == "confirmed");
         CHECK(world.decision_reason(anna, 11) == "stays_open");
         CHECK(world.decision_reason(anna, 13) == "waits_for_author");
-        CHECK(world.query_value("select priority from access.v_grants where lesson_id = 12") ==
-              "backfill"); // unlocked for many students at once
+        // Unlocked for many students at once.
+        CHECK(world.query_value("select priority from access.v_grants where lesson_id = 12") == "backfill");
     });
 }
 

@@ -150,8 +150,8 @@ TEST_CASE("a backfill grant gets fresh priority when a new pass needs it")
     fixture.pass_lesson();
     const auto plan = fixture.make_plan();
     CHECK(plan.grants.after.at({{7, 11}, "SUB11"}).priority == call_priority::fresh);
-    REQUIRE(
-        plan.buyers.rescheduled.size() == (before == call_priority::backfill ? 1U : 0U)); // its call with it
+    // Its call with it.
+    REQUIRE(plan.buyers.rescheduled.size() == (before == call_priority::backfill ? 1U : 0U));
     for (const auto& next_call : plan.buyers.rescheduled)
         CHECK(next_call.priority == call_priority::fresh);
 }

@@ -29,8 +29,8 @@ constexpr std::int64_t course_id = 7;
 
 struct model_buyer : buyer
 {
-    std::optional<base::time_point>
-        unknown_until{}; // its call has no response, and may take effect until then
+    // Its call has no response, and may take effect until then.
+    std::optional<base::time_point> unknown_until{};
 };
 
 struct person
@@ -383,8 +383,8 @@ private:
         for (const auto& added : changes.added)
             student.buyers.push_back({added.row});
 
-        std::set<std::pair<std::string, bool>>
-            taken; // a subscription has one live and one incoming buyer at most
+        // A subscription has one live and one incoming buyer at most.
+        std::set<std::pair<std::string, bool>> taken;
         for (const auto& stored : student.buyers)
             if (stored.state != buyer_state::closing)
                 CHECK(taken.emplace(stored.subscription_code, stored.state == buyer_state::live).second);
@@ -555,8 +555,8 @@ private:
     std::vector<event> events_;
     std::set<std::size_t> dirty_;
     std::vector<std::pair<std::size_t, base::uuid>> flights_;
-    using provider_key =
-        std::tuple<std::size_t, std::string, int>; // (person, subscription, boom_code_version)
+    // (person, subscription, boom_code_version)
+    using provider_key = std::tuple<std::size_t, std::string, int>;
     std::map<provider_key, int> provider_;
     struct late_effect
     {

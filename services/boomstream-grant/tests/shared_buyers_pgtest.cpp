@@ -84,8 +84,8 @@ TEST_CASE_METHOD(two_courses, "a failing buyer of another project does not hold 
         co_await record_and_deliver_pass(101, 11);
         co_await wait_until_seen(course_id);
         co_await wait_for_grant_state(anna, 11, "confirmed");
-        CHECK(grant_states_of(anna, 21) ==
-              "pending"); // Its own buyer has given way, and it may not use the other.
+        // Its own buyer has given way, and it may not use the other.
+        CHECK(grant_states_of(anna, 21) == "pending");
     });
     CHECK(
         query_value("select string_agg(course_id || ' ' || state, ',') from access.buyers") == "247644 live");
@@ -177,6 +177,6 @@ TEST_CASE_METHOD(two_courses, "a delayed call is a problem of each course that s
         "insert into access.media (course_id, boom_media, status) select course_id, boom_media, 'missing' from access.buyers"
         " on conflict (course_id, boom_media) do update set status = 'missing'");
     CHECK(courses_with("video_missing") == 1);
-    CHECK(courses_with("videos_waiting") ==
-          1); // The state of the caller's video hides nothing from the other course.
+    // The state of the caller's video hides nothing from the other course.
+    CHECK(courses_with("videos_waiting") == 1);
 }

@@ -65,8 +65,8 @@ TEST_CASE("undoing a revoke of all lessons restores only those that were unlocke
     CHECK(fixture.stub.has_buyer("SUB11", "123456789"));
     CHECK_FALSE(fixture.stub.has_buyer("SUB12", "123456789"));
     CHECK_FALSE(fixture.stub.has_buyer("SUB13", "123456789"));
-    CHECK(fixture.query_value("select cause from access.v_grants where lesson_id = 11") ==
-          "on_pass"); // not manual
+    // Not manual.
+    CHECK(fixture.query_value("select cause from access.v_grants where lesson_id = 11") == "on_pass");
     CHECK(fixture.query_value("select close_reason from access.v_lesson_decision where lesson_id = 13") ==
           "refund");
 }

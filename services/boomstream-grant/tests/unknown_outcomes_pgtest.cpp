@@ -187,8 +187,8 @@ TEST_CASE("a call interrupted by a crash is retried when its claim expires")
             co_await world.deliver(world::pass_event(101, 11), "boomstream-grant.passes");
             co_await world.until("looked at",
                 [&] { return world.query_number("select count(*) from access.reconcile_queue") == 0; });
-            CHECK(world.grant_states_of(anna, 11) ==
-                  "requested"); // nobody touches it while it may still be in progress
+            // Nobody touches it while it may still be in progress.
+            CHECK(world.grant_states_of(anna, 11) == "requested");
             CHECK(world.stub.calls["addbuyer"] == before);
             world.sql("update access.buyers set request_deadline = now() - interval '1 second'");
             co_await world.wait_for_grant_state(anna, 11, "confirmed");

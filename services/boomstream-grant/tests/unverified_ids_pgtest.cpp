@@ -20,8 +20,8 @@ TEST_CASE("a Stepik ID entered by an author unlocks videos only in that author's
             return world.query_number("select count(*) from access.students") == 1 && world.is_idle();
         });
         CHECK(world.query_number("select count(*) from access.v_grants") == 0);
-        world.sql(
-            "update accounts.users set stepik_id_scope_course_ids = null"); // its owner signed in with Stepik
+        // Its owner signed in with Stepik.
+        world.sql("update accounts.users set stepik_id_scope_course_ids = null");
         events::account_linked event;
         event.user_id = anna;
         event.stepik_user_id = 101;

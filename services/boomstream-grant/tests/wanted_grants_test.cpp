@@ -146,8 +146,8 @@ TEST_CASE("backfill: found by the first sweep, or older than the account or the 
 
     sample = world{};
     sample.progress.passed[13] = passed_at(t0 - 1h, true);
-    CHECK(priority_of(sample, 21) ==
-          call_priority::backfill); // a lesson unlocked by an old pass is backfill too
+    // A lesson unlocked by an old pass is backfill too.
+    CHECK(priority_of(sample, 21) == call_priority::backfill);
 
     sample = world{};
     sample.account.linked_at = t0;

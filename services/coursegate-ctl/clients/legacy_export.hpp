@@ -23,8 +23,8 @@ struct legacy_user
     std::string email, first_name, last_name, stepik_user_id, phone;
     std::string code; // 9 digits: opens videos at Boomstream, and was the legacy site's password
     legacy_access access;
-    std::string telegram_id,
-        google_sub; // empty for a user with a role, and if invalid or shared with another user
+    // Empty for a user with a role, and if invalid or shared with another user.
+    std::string telegram_id, google_sub;
 };
 
 struct legacy_video

@@ -274,8 +274,8 @@ nlohmann::json poll_until_done(json_api& api, const std::string& path)
         auto now = api.get(path);
         const auto state = now.value("state", "");
         const auto detail = now.value("detail", nlohmann::json());
-        const bool is_deferred =
-            detail.is_string() && detail != ""; // the daemon has seen the request, and it waits for something
+        // The daemon has seen the request, and it waits for something.
+        const bool is_deferred = detail.is_string() && detail != "";
         if (!is_in_progress(now) || is_deferred || std::chrono::steady_clock::now() > ends_at)
             return now;
         line.show(now.contains("pages_done") ? "pages" : state, now.value("pages_done", std::int64_t{0}),

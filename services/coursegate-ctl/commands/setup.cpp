@@ -302,8 +302,8 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
     const auto overrides = parse_assignments(args.values("--set"));
     for (const auto& [name, value] : overrides) // a daemon's list of settings may depend on it: TELEGRAM_BOTS
         ::setenv(name.c_str(), value.c_str(), 1);
-    runtime::environment
-        env; // read again, so that the bot's token is checked through a proxy given with --set
+    // Read again, so that the bot's token is checked through a proxy given with --set.
+    runtime::environment env;
     http::set_default_proxies(runtime::read_outbound_proxies(env));
     env.throw_if_errors();
     apply_overrides(all, overrides);
@@ -336,8 +336,8 @@ int run_setup(runtime::environment&, const std::vector<std::string>& argv)
     require_upgraded(all);
     apply_installation_settings(all);
     restrict_broker(all);
-    const bool runs =
-        are_daemons_started() && restart_daemons(); // apply these settings before any account is created
+    // Apply these settings before any account is created.
+    const bool runs = are_daemons_started() && restart_daemons();
 
     json_api gateway{all.at("GATEWAY_URL"), base::secret{all.at("GATEWAY_TOKEN")}};
     const auto temporary_gateway = ensure_gateway_running(gateway, all, runs);

@@ -10,8 +10,8 @@ constexpr int default_pool_size = 4; // as in runtime::read_database_settings()
 constexpr int max_pool_size = 64;
 constexpr int command_database_connections = 2; // the owner's session, and the test of a login
 constexpr int broker_connections_per_process = 2;
-constexpr int short_lived_broker_connections =
-    5; // three for a command, and two for daemons that inspect queues
+// Three for a command, and two for daemons that inspect queues.
+constexpr int short_lived_broker_connections = 5;
 
 int pool_size(const setting_values& all, const std::string& name, int fallback)
 {

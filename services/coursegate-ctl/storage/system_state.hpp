@@ -43,8 +43,8 @@ struct course_state
 
 struct system_state
 {
-    std::string
-        writes_paused; // to Boomstream, by an operator: since when, by whom and why; empty: not paused
+    // To Boomstream, by an operator: since when, by whom and why; empty: not paused.
+    std::string writes_paused;
     std::vector<grant_count> grants;
     std::vector<outbox_state> outboxes;
     std::vector<course_state> courses;

@@ -283,8 +283,8 @@ TEST_CASE("status reports problems by exit code and output", "[with-all]")
     CHECK(
         report["missed"][0]["queues"].get<std::string>().find("web-gateway.event-log") != std::string::npos);
     CHECK(shell.run_ctl({"status"}, database.url()).contains("NOT OK: 2 × lesson_passed.v1"));
-    CHECK(shell.inspect().drain(shell.queue_name("unrouted"), 10).size() ==
-          3); // inspecting did not consume them
+    // Inspecting did not consume them.
+    CHECK(shell.inspect().drain(shell.queue_name("unrouted"), 10).size() == 3);
 
     shell.enqueue(dead, {"d"});
     CHECK(shell.wait_for_depth(dead, 1));
@@ -431,8 +431,8 @@ TEST_CASE("the first admin is created once and gets a sign-in link")
     CHECK(does({"users", "anna"}).contains("none"));
     CHECK(does({"users", "add", "anna@example.org", "--first-name", "Anna"}).contains("boom_code"));
     CHECK(does({"users", "anna"}).contains("anna@example.org  Anna"));
-    CHECK(does({"users", "add-role", "nna@example.org", "ops"})
-            .contains("no user matches")); // a similar user does not match either
+    // A similar user does not match either.
+    CHECK(does({"users", "add-role", "nna@example.org", "ops"}).contains("no user matches"));
     CHECK(does({"users", "add-role", "anna", "ops"}).contains("specify the full email"));
     CHECK(does({"users", "add-role", "anna@example.org", "ops"}).code == 0);
     CHECK(does({"users", "staff"}).contains("ops    –  anna@example.org"));

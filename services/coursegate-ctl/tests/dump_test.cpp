@@ -33,8 +33,8 @@ TEST_CASE("a truncated or modified dump is detected")
     writer.finish();
     const auto complete_dump = out.str();
     CHECK(read_error_of(complete_dump) == "none");
-    CHECK(
-        read_error_of(complete_dump.substr(0, 20)) == "the dump is truncated after 1 lines"); // within a row
+    // Within a row.
+    CHECK(read_error_of(complete_dump.substr(0, 20)) == "the dump is truncated after 1 lines");
     CHECK(read_error_of(complete_dump.substr(0, 17)) == "the dump is truncated after 1 lines");
     CHECK(read_error_of(complete_dump.substr(17)) == "the dump is modified or corrupt: checksum mismatch");
     auto changed = complete_dump;

@@ -43,8 +43,8 @@ struct quota
     int units_per_day = 0;                     // units per day, of all running purchases
     int left = 0;                              // units left until the day ends
     std::optional<base::uuid> next_order_id{}; // the purchase that pays for the next unit: the first to end
-    std::optional<base::time_point>
-        next_submission_at{};                // when the next unit is available; nothing: now, or never
+    // When the next unit is available; nothing: now, or never.
+    std::optional<base::time_point> next_submission_at{};
     std::optional<base::time_point> until{}; // when the last purchase ends; nothing: never, or there is none
     bool is_out_of_attempts = false;         // units are left, but too many were cancelled today
 };

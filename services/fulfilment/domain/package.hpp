@@ -58,8 +58,8 @@ struct submission
     std::string file_name;                       // empty: there is none
     std::string file;                            // its bytes
     std::optional<std::int64_t> lesson_id{};     // the lesson that the work belongs to
-    std::optional<base::uuid>
-        reply_to{}; // the task whose feedback the buyer replies to; then a comment is enough
+    // The task whose feedback the buyer replies to; then a comment is enough.
+    std::optional<base::uuid> reply_to{};
 };
 inline constexpr std::size_t max_file_bytes = 5 * 1024 * 1024;
 // The catalogue text that the buyer of `package` sees for a larger file.

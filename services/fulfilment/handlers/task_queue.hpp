@@ -25,8 +25,8 @@ public:
     // Limits of long polling: web-gateway times out after 25 s, and has 64 connections for all pages and
     // calls of this daemon.
     static constexpr std::chrono::seconds max_wait{20};
-    static constexpr std::size_t max_waiting_workers =
-        40; // further workers get their response without waiting
+    // Further workers get their response without waiting.
+    static constexpr std::size_t max_waiting_workers = 40;
 
     // Leases up to `params.max_tasks` tasks; returns none if no task came up within `wait`. If the worker disconnects
     // meanwhile, the tasks that it was just given stay leased until the lease expires.

@@ -72,7 +72,7 @@ bool try_correct_result(
 
 // Wakes the workers that wait for a task when this transaction commits.
 void wake_workers(db::transaction& tx);
-inline constexpr std::string_view work_channel =
-    "fulfilment_work"; // the NOTIFY channel, and the topic of wake_after_commit
+// The NOTIFY channel, and the topic of wake_after_commit.
+inline constexpr std::string_view work_channel = "fulfilment_work";
 
 } // namespace coursegate::fulfilment

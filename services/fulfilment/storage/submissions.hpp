@@ -52,8 +52,8 @@ struct submission_input
 struct submission_result
 {
     std::optional<task> created{}; // nothing: no unit is left
-    fulfilment::quota
-        quota; // the quota afterwards; `next_submission_at` says when the next unit is available
+    // The quota afterwards; `next_submission_at` says when the next unit is available.
+    fulfilment::quota quota;
 };
 
 // Creates the task and publishes homework_submitted in one transaction. Only calls for the same buyer and package wait for each

@@ -40,8 +40,8 @@ struct task
     base::time_point available_at{};          // for a waiting task: when it may be leased
     std::optional<base::time_point> due_at{}; // when it should be done
     std::optional<base::time_point> ended_at{};
-    std::string
-        result; // ended task: the result, or why there is none; waiting task: the last attempt's message
+    // Ended task: the result, or why there is none; waiting task: the last attempt's message.
+    std::string result;
 
     std::int64_t token = 0;                // of the last lease
     std::optional<base::uuid> worker_id{}; // the current or the last worker

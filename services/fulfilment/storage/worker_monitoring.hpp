@@ -28,8 +28,8 @@ struct worker_stats
     int failed = 0;                                 // leases that failed or expired
     std::optional<std::chrono::milliseconds> p95{}; // from lease to result; nothing: none is done
     base::time_point last_seen_at{};
-    std::optional<base::time_point>
-        unresponsive_since{}; // a lease expired, and no call came for two lease periods
+    // A lease expired, and no call came for two lease periods.
+    std::optional<base::time_point> unresponsive_since{};
 };
 // Its columns, and members of the API's response.
 BOOST_DESCRIBE_STRUCT(worker_stats, (),

@@ -136,8 +136,8 @@ TEST_CASE("before a package begins the buyer reads when, and after its end there
     CHECK(before.left == 0);
     CHECK(before.next_submission_at == later.since);
     CHECK(anna.use_all_units(parse_time("2026-12-24T11:00:00Z"), "UTC") == 1);
-    CHECK_FALSE(
-        anna.quota_at(parse_time("2026-12-24T12:00:00Z"), "UTC").next_submission_at); // one day is one unit
+    // One day is one unit.
+    CHECK_FALSE(anna.quota_at(parse_time("2026-12-24T12:00:00Z"), "UTC").next_submission_at);
     CHECK_FALSE(anna.quota_at(parse_time("2026-12-26T00:00:00Z"), "UTC").next_submission_at);
 }
 
@@ -150,8 +150,8 @@ TEST_CASE("a new time zone brings no unit before the day that was begun is over"
     CHECK(anna.quota_at(now, "Europe/Moscow").next_submission_at == parse_time("2026-12-21T23:00:00Z"));
     CHECK(anna.use_all_units(parse_time("2026-12-21T23:00:00Z"), "Europe/Moscow") == 2); // the 22nd
     CHECK(anna.use_all_units(parse_time("2026-12-22T21:00:00Z"), "America/New_York") == 0);
-    CHECK(anna.use_all_units(parse_time("2026-12-23T04:59:00Z"), "America/New_York") ==
-          0); // still the 22nd there
+    // Still the 22nd there.
+    CHECK(anna.use_all_units(parse_time("2026-12-23T04:59:00Z"), "America/New_York") == 0);
     CHECK(anna.use_all_units(parse_time("2026-12-23T05:00:00Z"), "America/New_York") == 2);
 }
 

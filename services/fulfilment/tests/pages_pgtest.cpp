@@ -148,8 +148,8 @@ TEST_CASE("homework belongs to a lesson, and its buyer can reply to the feedback
     const auto sent = fixture.redirect_target(
         send(fixture.anna, {{"address", "github.com/anna/loops"}, {"lesson", "501"}}));
     const auto first = fixture.query_value("select task_id from fulfilment.tasks");
-    CHECK(send(fixture.anna, {{"reply_to", first}, {"comment", "Well?"}}).status ==
-          400); // there is no feedback yet
+    // There is no feedback yet.
+    CHECK(send(fixture.anna, {{"reply_to", first}, {"comment", "Well?"}}).status == 400);
 
     const auto taken = fixture.lease_tasks_as(fixture.wanda).at(0);
     CHECK(taken.lesson_id == 501);

@@ -198,8 +198,8 @@ TEST_CASE("a guest has access until the author removes them, and is notified onc
     CHECK(school.query_value(entitled) == "(none)");
     CHECK(school.count_events("entitlement_changed") == "3");
     CHECK(school.gateway.post(school.clara, "/admin/guests/" + id + "/remove", {}).status == 404);
-    CHECK(school.invite("anna@example.org").status ==
-          303); // the same deduplication key, so telegram-bot notifies once
+    // The same deduplication key, so telegram-bot notifies once.
+    CHECK(school.invite("anna@example.org").status == 303);
     CHECK(
         school.query_value(
             "select string_agg(distinct concat(body::json->'data'->>'deduplication_key', ' by ', body::json->'data'->>'sender_course_id'), ', ')"
@@ -319,10 +319,10 @@ TEST_CASE("an email address entered by another author does not make the account 
     CHECK(school.count_events("notification_requested") == "0");
     school.sql("update accounts.users set email = 'deleted', deleted_at = now() where id = '" + vera + "'");
     school.report_account_change(vera);
-    CHECK(school.query_value("select count(*) from guests.guests") ==
-          "0"); // the invitation leaves with the address
-    school.add_user(
-        "egor@example.org", "user/" + base::to_string(school.clara.user_id)); // by the one who invites
+    // The invitation leaves with the address.
+    CHECK(school.query_value("select count(*) from guests.guests") == "0");
+    // By the one who invites.
+    school.add_user("egor@example.org", "user/" + base::to_string(school.clara.user_id));
     CHECK(school.invite("egor@example.org").status == 303);
     CHECK(school.count_events("entitlement_changed") == "1");
 }
@@ -561,8 +561,8 @@ TEST_CASE("API responses match openapi.yaml")
     const std::string params =
         api.root()["paths"]["/v1/guests"]["post"]["requestBody"]["content"]["application/json"]["example"]
             .dump();
-    CHECK(school.gateway.call(testkit::admin_token_visitor(), "POST", "/v1/guests", params).status ==
-          404); // no such course here
+    // No such course here.
+    CHECK(school.gateway.call(testkit::admin_token_visitor(), "POST", "/v1/guests", params).status == 404);
     const auto created = school.gateway.call(testkit::admin_token_visitor(), "POST", "/v1/guests",
         R"({"course_id": 5, "email": "reviewer@example.org"})");
     CHECK(created.status == 201);

@@ -30,8 +30,8 @@ std::optional<canary_run> start_canary_run(
 // True if the canary can't run: there is no such account, or it is in no course here.
 bool is_canary_missing(db::transaction& tx, const std::string& email);
 void unlock_canary_lesson(db::transaction& tx, const canary_run& run);
-void lock_canary_lesson(
-    db::transaction& tx, const canary_run& run); // does nothing if the lesson is not unlocked
+// Does nothing if the lesson is not unlocked.
+void lock_canary_lesson(db::transaction& tx, const canary_run& run);
 // Also closes the lesson if it is still open.
 void finish_canary_run(
     db::transaction& tx, const canary_run& run, const std::string& component, const std::string& detail);
@@ -48,8 +48,8 @@ struct step_status
 step_status sync_step_status(db::transaction& tx, const canary_run& run);
 step_status unlock_step_status(db::transaction& tx, const canary_run& run);
 step_status lock_step_status(db::transaction& tx, const canary_run& run);
-step_status boomstream_step_status(
-    db::transaction& tx, const canary_run& run); // whether Boomstream answers any course
+// Whether Boomstream answers any course.
+step_status boomstream_step_status(db::transaction& tx, const canary_run& run);
 
 struct canary_result
 {

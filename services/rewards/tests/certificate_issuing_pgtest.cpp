@@ -326,8 +326,8 @@ TEST_CASE(
     school.deliver_account_event(twin);
     CHECK(school.verification_result(reissued) == "revoked");
     CHECK(school.gateway.get(school.anonymous_visitor(), file).status == 410);
-    CHECK(
-        school.revocation_list().size() == 6); // Anna's four, and the twin's and Boris's under the stolen key
+    // Anna's four, and the twin's and Boris's under the stolen key.
+    CHECK(school.revocation_list().size() == 6);
     CHECK(
         school.query_number(
             "select count(*) from rewards.certificate_versions where document ->> 'name' like 'Anna%'") == 0);

@@ -153,8 +153,8 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     CHECK(school.call_api(boris, "POST", first + "/submit")["status"] == 404);
     school.send_answer(anna, first, 1, "Sesame");
     school.sql(R"(update rewards.questions set options = '[{"text": "barley", "is_correct": true}]')");
-    CHECK(school.call_api(anna, "POST", first + "/submit")["correct_count"] ==
-          1); // as the questions were drawn
+    // As the questions were drawn.
+    CHECK(school.call_api(anna, "POST", first + "/submit")["correct_count"] == 1);
     CHECK(school.call_api(anna, "POST", first + "/submit")["is_passed"] == false);
     CHECK(school.count_events("exam_finished") == 1);
     CHECK(school.send_answer(anna, first, 0, "sesame", 8)["error"] == "attempt_over");
@@ -182,8 +182,8 @@ TEST_CASE("an exam is failed, bought again and passed, and no correct answer lea
     school.sql("delete from rewards.extra_attempts");
     const auto order = school.add_paid_order(anna, school.exam_id);
     school.sql("update rewards.exam_attempts set submitted_at = submitted_at - interval '1 hour'");
-    school.gateway.post(
-        anna, school.page + "/start", {{"after", ""}}); // the form of the first attempt, sent again
+    // The form of the first attempt, sent again.
+    school.gateway.post(anna, school.page + "/start", {{"after", ""}});
     CHECK(school.start_blocker(anna) == "none");
     const auto second = school.begin_attempt(anna);
     CHECK(school.query_number("select count(*) from rewards.exam_attempts where order_id = " +

@@ -133,8 +133,8 @@ TEST_CASE("a manual gift is sent once per student, at the displayed price, from 
     school.sql(
         "update rewards.certificate_templates set courses = '{6}'; update telegram.bots set courses = '{5,6}' where name = 'own'");
     school.run_gift_worker();
-    CHECK(school.count_rows("v_today where kind = 'gift_finishers'") ==
-          1); // only Vera, also after the template has moved
+    // Only Vera, also after the template has moved.
+    CHECK(school.count_rows("v_today where kind = 'gift_finishers'") == 1);
     school.sql(
         "update rewards.certificate_templates set courses = '{5}'; update telegram.bots set courses = '{5}' where name = 'own'");
 

@@ -200,8 +200,8 @@ TEST_CASE("an anonymous caller sees the public course, without groups, grades or
     CHECK(course["learners_group"].is_null());
     CHECK(course["actions"]["view_grade_book"]["enabled"] == false);
     CHECK(sandbox.send("GET", "/api/lessons/1859688").value["lessons"][0]["steps"].empty());
-    CHECK(sandbox.send("GET", "/api/lessons/1852228").value["lessons"][0]["steps"].size() ==
-          1); // the free first lesson
+    // The free first lesson.
+    CHECK(sandbox.send("GET", "/api/lessons/1852228").value["lessons"][0]["steps"].size() == 1);
     CHECK(sandbox.send("GET", "/api/steps?ids[]=7690194").value["steps"].empty());
     CHECK(sandbox.send("GET", "/api/course-grades?course=247644").status == 401);
     CHECK(sandbox.send("GET", "/api/stepics/1").status == 401);

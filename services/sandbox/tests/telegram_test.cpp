@@ -88,8 +88,8 @@ TEST_CASE("updates are redelivered until the bot confirms them")
     CHECK(sandbox.get_update_texts(0, {{"limit", 0}}) == strings{"one"});         // at least 1
     CHECK(sandbox.get_update_texts(sandbox.next + 1) == strings{"two", "three"}); // "one" is confirmed …
     CHECK(sandbox.get_update_texts(0) == strings{"two", "three"});                // … permanently
-    CHECK(sandbox.get_update_texts(sandbox.next + 100'000) ==
-          strings{"two", "three"});                          // far off: nothing is lost
+    // Far off: nothing is lost.
+    CHECK(sandbox.get_update_texts(sandbox.next + 100'000) == strings{"two", "three"});
     CHECK(sandbox.get_update_texts(-1) == strings{"three"}); // only the newest is kept
     CHECK(sandbox.get_update_texts(0) == strings{"three"});
 
@@ -382,8 +382,8 @@ TEST_CASE("a bot over the rate limit gets a retry_after, which is enforced")
 TEST_CASE("people block bots, leave Telegram, and have to speak first")
 {
     chat_fixture sandbox;
-    CHECK(sandbox.call_control("POST", "telegram/users", {{"first_name", "Bob"}}).value["user"] ==
-          bob); // the next free id
+    // The next free id.
+    CHECK(sandbox.call_control("POST", "telegram/users", {{"first_name", "Bob"}}).value["user"] == bob);
     CHECK(
         sandbox.error_of("sendMessage", {{"chat_id", bob}, {"text", "x"}}) == "Bad Request: chat not found");
 

@@ -119,8 +119,8 @@ TEST_CASE("a failing webhook receives an update again, and holds up only that ch
     sandbox.send_as_user(ann, "first");
     sandbox.send_as_user(ann, "second");
     sandbox.send_as_user(bob, "other");
-    const auto received =
-        sandbox.wait_for_texts(6); // again at once, then after 2 and 4 seconds (of a hundredth)
+    // Again at once, then after 2 and 4 seconds (of a hundredth).
+    const auto received = sandbox.wait_for_texts(6);
     CHECK(std::chrono::steady_clock::now() - began >= 60ms);
     CHECK(std::ranges::count(received, "first") == 4);
     CHECK(received.back() == "second");

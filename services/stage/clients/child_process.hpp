@@ -16,8 +16,8 @@ struct process_result
     int status = -1; // the exit code; 127: the program is not installed; 128 + N: ended by signal N
     bool is_timed_out = false;
     std::string output; // the first megabyte of standard output
-    std::string
-        errors; // the last 2,000 bytes of standard error; they may quote arguments, such as a stream key
+    // The last 2,000 bytes of standard error; they may quote arguments, such as a stream key.
+    std::string errors;
 
     bool is_ok() const { return status == 0; }
 };

@@ -17,8 +17,8 @@
 namespace coursegate::stage {
 namespace {
 
-constexpr int concat_niceness =
-    5; // live streams go first, but a busy machine must not starve the concatenation
+// Live streams go first, but a busy machine must not starve the concatenation.
+constexpr int concat_niceness = 5;
 constexpr std::chrono::hours concat_step_timeout(12);
 constexpr std::size_t concat_memory_bytes = 512 << 20;
 constexpr std::uintmax_t bytes_per_processor_second = 4'000; // less than a second of still slides with sound

@@ -25,8 +25,8 @@ struct stage_settings
     std::string media_url;  // where browsers reach the edges; their paths begin with /media/
     std::string rtmp_url;   // the server that an author types into OBS
     std::string origin_url; // where stage reaches the origin's HTTP port
-    std::filesystem::path
-        media_dir; // the origin's folder; empty: this instance runs no ffmpeg and touches no file
+    // The origin's folder; empty: this instance runs no ffmpeg and touches no file.
+    std::filesystem::path media_dir;
     int recording_min_free_percent = 0; // of the disk of media_dir
     int recording_keep_days = 0;        // after the last access to a recording expires
     std::string upload_field;           // the file field of Boomstream's upload form

@@ -18,8 +18,8 @@ struct wiring
     const context& ctx;
     std::vector<site::inner_route> routes{}; // behind web-gateway, as slice.json lists them
     std::vector<http::route> media_routes{}; // on MEDIA_CALLBACK_PORT; see nginx_callback_server.hpp
-    std::vector<std::shared_ptr<async::component>>
-        workers{}; // starts before both servers, and stops after them
+    // Starts before both servers, and stops after them.
+    std::vector<std::shared_ptr<async::component>> workers{};
 
     void add(const std::vector<site::inner_route>& new_routes)
     {

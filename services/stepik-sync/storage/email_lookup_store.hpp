@@ -55,8 +55,8 @@ public:
     async::task<std::optional<email_claim>> claim_next_lookup();
     // Publishes stepik_account_found only for an exact match.
     async::task<void> save_search_result(const email_claim& claim, const email_search& search);
-    async::task<void> record_rejection(
-        const email_claim& claim);                              // Stepik rejected: backs off this lookup only
+    // Stepik rejected: backs off this lookup only.
+    async::task<void> record_rejection(const email_claim& claim);
     async::task<void> record_failure(const email_claim& claim); // reported if it lasts
     // All of the course's lookups.
     async::task<void> postpone_course(const email_claim& claim, std::chrono::seconds backoff);

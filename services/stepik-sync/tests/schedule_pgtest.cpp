@@ -22,8 +22,8 @@ TEST_CASE_METHOD(
     CHECK(taken.is_leader);
     CHECK(taken.term == first.term + 1);
     sql("update courses set structure_read_at = now(), sweep_due_at = now()");
-    const auto late =
-        run_on_loop([&]() { return first_instance->sweeps.run_schedule_tick(); }); // and wakes up
+    // And wakes up.
+    const auto late = run_on_loop([&]() { return first_instance->sweeps.run_schedule_tick(); });
     CHECK_FALSE(late.is_leader);
     CHECK(query_value("select count(*) from sweeps") == "0");
 

@@ -81,8 +81,8 @@ public:
         std::int64_t student_id = 0;
         std::int64_t step_id = 0;
     };
-    std::vector<submission>
-        submissions; // the oldest first; ids count from 1, and those of their attempts from 1001
+    // The oldest first; ids count from 1, and those of their attempts from 1001.
+    std::vector<submission> submissions;
     std::string submission_mode = "listed"; // as in the sandbox
     std::size_t undelayed_submissions = 0;  // so many are listed in the mode "delayed"
 

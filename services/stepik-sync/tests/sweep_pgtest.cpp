@@ -94,8 +94,8 @@ TEST_CASE_METHOD(world, "a pass is published once, with the interval it happened
     const auto read_between = query_value("select to_char(last_read_at at time zone 'UTC', "
                                           "'YYYY-MM-DD\"T\"HH24:MI:SS.US\"Z\"') from enrollments");
     stub.pass_step(ann, 102);
-    stub.find_student(ann).last_viewed =
-        "2026-01-02T10:00:00Z"; // earlier than the last sync: the grades were late
+    // Earlier than the last sync: the grades were late.
+    stub.find_student(ann).last_viewed = "2026-01-02T10:00:00Z";
     run_full_sweep();
     const auto found = take_pass_events();
     REQUIRE(student_lesson_pairs(found) == pairs{{ann, 10}});
@@ -164,8 +164,8 @@ TEST_CASE_METHOD(world, "a step that the structure knows and the row does not de
       lesson_id = 20)") == "false {299}");
     run_full_sweep();
     const auto found = take_pass_events();
-    REQUIRE(
-        student_lesson_pairs(found) == pairs{{ann, 20}}); // a whole sweep went by without it: not waited for
+    // A whole sweep went by without it: not waited for.
+    REQUIRE(student_lesson_pairs(found) == pairs{{ann, 20}});
     CHECK(found[0]["latest_passed_at"] < found[0]["seen_at"]);
 
     // And it is reported to the author.
@@ -347,8 +347,8 @@ TEST_CASE_METHOD(
     CHECK(student_lesson_pairs(take_pass_events()) == pairs{{ann, 10}, {ben, 20}});
     CHECK(problem_names() == "rows_skipped");
     run_full_sweep();
-    CHECK(query_value("select kind || ' ' || people from v_problems") ==
-          "stepik_incomplete 1"); // it is still there
+    // It is still there.
+    CHECK(query_value("select kind || ' ' || people from v_problems") == "stepik_incomplete 1");
     stub.find_student(ann).results["20-1"]["step_id"] = 200;
     run_full_sweep();
     CHECK(student_lesson_pairs(take_pass_events()) == pairs{{ann, 20}});

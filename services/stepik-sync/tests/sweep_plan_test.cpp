@@ -9,8 +9,8 @@ TEST_CASE("the page count comes from the last sweep, or else from the number of 
 {
     CHECK(expected_pages(50, 5000, 20) == 50);
     CHECK(expected_pages(std::nullopt, 1000, 20) == 50);
-    CHECK(expected_pages(std::nullopt, 1019, 20) ==
-          50); // rather one page too few: the last one schedules the next
+    // Rather one page too few: the last one schedules the next.
+    CHECK(expected_pages(std::nullopt, 1019, 20) == 50);
     CHECK(expected_pages(std::nullopt, 5, 20) == 1);
     CHECK(expected_pages(std::nullopt, std::nullopt, 20) == 1);
     CHECK(expected_pages(0, 100, 0) == 100);

@@ -89,8 +89,8 @@ TEST_CASE_METHOD(request_world, "within the cooldown a student is not fetched ag
     CHECK(response["newly_passed_lesson_ids"].empty());
     CHECK_THAT(response["detail"].get<std::string>(), Catch::Matches(".*Try again in (30|[12]?[0-9]) s.*"));
     CHECK(stub.total_calls() == 0);
-    CHECK(deliver_request(make_request(ann + 1))["outcome"] ==
-          "checked"); // another student has a separate cooldown
+    // Another student has a separate cooldown.
+    CHECK(deliver_request(make_request(ann + 1))["outcome"] == "checked");
     sql("update student_checks set requested_at = requested_at - interval '31 seconds'");
     CHECK(deliver_request(make_request())["outcome"] == "checked");
 }

@@ -26,8 +26,8 @@ struct gateway_call
     std::string path;                     // "/v1/me/checks", with its query
     nlohmann::json body{};                // null: none
     std::optional<base::uuid> actor_id{}; // the acting person; nullopt: the daemon itself
-    std::string
-        key{}; // Idempotency-Key of a write: update_context::idempotency_key, with a suffix if an update makes several
+    // Idempotency-Key of a write: update_context::idempotency_key, with a suffix if an update makes several.
+    std::string key{};
 };
 
 struct gateway_response

@@ -29,8 +29,8 @@ struct lesson_unlock
     bool is_backfill = false;
     base::time_point enqueued_at{};
     bool has_telegram_failed = false;
-    bool is_summary_sent =
-        false; // the course's summary was sent: later backfill unlocks without a notification
+    // The course's summary was sent: later backfill unlocks without a notification.
+    bool is_summary_sent = false;
     lesson_status status = lesson_status::unlocked;
     bool course_has_pending = false; // some lesson of the course is being unlocked
     bool is_played = false;          // the student has pressed Watch already

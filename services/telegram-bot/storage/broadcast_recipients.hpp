@@ -27,8 +27,8 @@ struct recipient_counts
 {
     int by_telegram = 0;
     int by_email = 0;
-    int unreachable =
-        0; // no address, notifications off, no consent to offers, or the sender is blocked: never distinguished
+    // No address, notifications off, no consent to offers, or the sender is blocked: never distinguished.
+    int unreachable = 0;
     int limited = 0;         // over daily_cold_message_limit
     int notified_before = 0; // have had a message for the same trigger
 
@@ -52,8 +52,8 @@ struct recipient
     std::string course_title;
     std::string contact;  // as catalog.courses has it; empty: no reply address
     std::string reply_to; // an email, or empty
-    std::optional<std::int64_t>
-        lesson_id{}; // the next lesson; nullopt if all are passed, or the message needs none
+    // The next lesson; nullopt if all are passed, or the message needs none.
+    std::optional<std::int64_t> lesson_id{};
     std::string lesson_title;
 };
 

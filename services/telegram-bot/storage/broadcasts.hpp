@@ -49,8 +49,8 @@ struct broadcast
     std::vector<std::int64_t> courses; // at least one
     std::string course_title;          // of all of them
     audience target_audience{};
-    std::optional<site::audience>
-        filter{}; // `target_audience`, as the writer's rights allowed it; nullopt: `target_audience` in `courses`
+    // `target_audience`, as the writer's rights allowed it; nullopt: `target_audience` in `courses`
+    std::optional<site::audience> filter{};
     std::optional<base::uuid> student{}; // the recipient of audience::kind::one
     std::string subject;                 // like `text`, as in domain/message_templates.hpp
     std::string text;
@@ -120,8 +120,8 @@ struct queue_status
 {
     int waiting = 0; // messages that have not gone out
     int ready = 0;   // those that may go out now: due, and the chat is not paused
-    std::vector<std::int64_t>
-        blocked; // the positions of recipients who have blocked the bot: they need another transport
+    // The positions of recipients who have blocked the bot: they need another transport.
+    std::vector<std::int64_t> blocked;
 };
 // Adds to `broadcast` the outcomes of its messages since the last call.
 queue_status collect_broadcast_outcomes(db::transaction& tx, broadcast& broadcast);

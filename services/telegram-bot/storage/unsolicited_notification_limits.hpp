@@ -36,8 +36,8 @@ struct unsolicited_notification
 struct admission
 {
     std::string drop_reason; // why the notification must not go out; empty: it may
-    std::optional<base::uuid>
-        token{};             // for the link that blocks the senders; nullopt: the notification has no link
+    // For the link that blocks the senders; nullopt: the notification has no link.
+    std::optional<base::uuid> token{};
     bool is_student = false; // of the senders; set beside a token
 };
 admission check_sender_limits(db::transaction& tx, const unsolicited_notification& notification);

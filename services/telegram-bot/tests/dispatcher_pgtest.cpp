@@ -110,8 +110,8 @@ TEST_CASE("an unavailable dependency is waited for, and the user is notified onc
 {
     sandbox_fixture fixture;
     instance_options options;
-    options.dependency_timeout =
-        1h; // a busy machine makes fewer tries in a second, so the test says when it is over
+    // A busy machine makes fewer tries in a second, so the test says when it is over.
+    options.dependency_timeout = 1h;
     fixture.add_instance(options);
     fixture.run_scenario([&]() -> async::task<void> {
         fixture.send_text_as_user(ann, "/miss");

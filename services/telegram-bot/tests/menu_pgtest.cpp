@@ -226,8 +226,8 @@ TEST_CASE("any lesson is three taps from the beginning, in one message", "[teleg
     CHECK(found.size() == 117); // the third tap opens one of them
     CHECK_THAT(render_as_text(fixture.press_button("sec_6_60_4")),
         Contains("[1](sec_6_60_1)[2](sec_6_60_2)[3](sec_6_60_3)[· 4 ·](sec_6_60_4)"));
-    CHECK_THAT(render_as_text(fixture.press_button("back_6_2")),
-        Contains("(sec_6_73_1)")); // there were two pages once
+    // There were two pages once.
+    CHECK_THAT(render_as_text(fixture.press_button("back_6_2")), Contains("(sec_6_73_1)"));
 }
 
 TEST_CASE("a button from last year works, or says why not and where to go on", "[telegram]")
@@ -241,13 +241,13 @@ TEST_CASE("a button from last year works, or says why not and where to go on", "
               "This course is no longer available.\n[← Home](courses)");
     CHECK_THAT(render_as_text(fixture.press_button("sec_5_99_1")),
         Contains("This module is no longer in the course. Here are the current modules:"));
-    CHECK_THAT(render_as_text(fixture.press_button("sec_5_50_9")),
-        Contains("(lesson_5_504)")); // it had more pages then
+    // It had more pages then.
+    CHECK_THAT(render_as_text(fixture.press_button("sec_5_50_9")), Contains("(lesson_5_504)"));
 
     fixture.sql("update learning.stepik_lessons set removed_at = now() where lesson_id in (501, 504)");
     fixture.record_sync(5);
-    CHECK_THAT(
-        render_as_text(fixture.press_button("lesson_5_501")), Contains("▶️")); // what is open stays open
+    // What is open stays open.
+    CHECK_THAT(render_as_text(fixture.press_button("lesson_5_501")), Contains("▶️"));
     CHECK(render_as_text(fixture.press_button("lesson_5_504")) ==
           "This lesson is no longer in the course. The author may have moved or removed it.\n"
           "[← C++ from the start](back_5)");
@@ -519,8 +519,8 @@ TEST_CASE("/help shows the FAQ and forwards an unlinked user's question", "[tele
                  escape_html("https://a.test@evil.test") + "\n[✉️ Contact support](ask_5)"));
 
     fixture.add_course(6, "Python");
-    CHECK_THAT(
-        render_as_text(fixture.press_button("ask")), Contains("Send your question.")); // Anna has one course
+    // Anna has one course.
+    CHECK_THAT(render_as_text(fixture.press_button("ask")), Contains("Send your question."));
     fixture.add_module(6, 60, "Basics", 601, {"Hello"});
     auto update = fixture.make_update(unlinked_user);
     CHECK_THAT(render_as_text(fixture.press_button("ask", update)),
@@ -543,8 +543,8 @@ TEST_CASE("/help shows the FAQ and forwards an unlinked user's question", "[tele
           "POST /v1/chat-questions" + update.idempotency_key());
     CHECK_THAT(fixture.calls.back().body, Contains(R"("course_id":6)") && Contains(R"("telegram_id":701)"));
     fixture.commit_response(update, sent);
-    CHECK_THAT(fixture.query_value("select data from telegram.dialogues"),
-        Contains(id)); // the next message continues it
+    // The next message continues it.
+    CHECK_THAT(fixture.query_value("select data from telegram.dialogues"), Contains(id));
     CHECK_THAT(render_as_text(fixture.press_button("reply_x")), Contains("for course staff only"));
 }
 

@@ -12,8 +12,8 @@ using namespace std::chrono_literals;
 TEST_CASE("user text is displayed as written")
 {
     CHECK(escape_html("a < b && \"c\" > d") == "a &lt; b &amp;&amp; \"c\" &gt; d");
-    CHECK(escape_html("exe \u202Egpj\u2069 \u061C…") ==
-          "exe gpj …"); // except for bidirectional control characters
+    // Except for bidirectional control characters.
+    CHECK(escape_html("exe \u202Egpj\u2069 \u061C…") == "exe gpj …");
 }
 
 TEST_CASE("user text produces no tappable link, mention or command, and looks unchanged")

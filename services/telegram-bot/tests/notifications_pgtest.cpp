@@ -222,8 +222,8 @@ TEST_CASE("a student with unlocked videos gets one expiry reminder, by the bot o
     fixture.simulate_send_outcome("refused");
     query();
     query();
-    CHECK(fixture.count_rows("telegram.notifications where channel = 'email' and state = 'waiting'") ==
-          2); // the email to the second one, too
+    // The email to the second one, too.
+    CHECK(fixture.count_rows("telegram.notifications where channel = 'email' and state = 'waiting'") == 2);
     CHECK(fixture.count_rows("telegram.outbox") == 0);
 }
 

@@ -70,8 +70,8 @@ TEST_CASE("quiet hours hold across daylight saving changes")
     const quiet_hours spring{22h, 7h, "Europe/Kyiv"};
     CHECK(quiet_hours_end(spring, "2026-03-28T21:00:00Z") == "2026-03-29T04:00");
     const quiet_hours into_the_gap{22h, 3h + 30min, "Europe/Kyiv"};
-    CHECK(
-        quiet_hours_end(into_the_gap, "2026-03-28T23:00:00Z") == "2026-03-29T01:00"); // when the clocks jump
+    // When the clocks jump.
+    CHECK(quiet_hours_end(into_the_gap, "2026-03-28T23:00:00Z") == "2026-03-29T01:00");
     CHECK(quiet_hours_end(into_the_gap, "2026-03-29T01:00:00Z") == "-");
 
     // 25 October 2026: 04:00 becomes 03:00, and 03:30 comes twice.
@@ -79,7 +79,7 @@ TEST_CASE("quiet hours hold across daylight saving changes")
     CHECK(quiet_hours_end(autumn, "2026-10-24T20:00:00Z") == "2026-10-25T05:00");
     const quiet_hours into_the_double{22h, 3h + 30min, "Europe/Kyiv"};
     CHECK(quiet_hours_end(into_the_double, "2026-10-24T23:00:00Z") == "2026-10-25T01:30");
-    CHECK(quiet_hours_end(into_the_double, "2026-10-25T01:10:00Z") ==
-          "2026-10-25T01:30"); // 03:10 for the second time
+    // 03:10 for the second time
+    CHECK(quiet_hours_end(into_the_double, "2026-10-25T01:10:00Z") == "2026-10-25T01:30");
     CHECK(quiet_hours_end(into_the_double, "2026-10-25T01:30:00Z") == "-");
 }

@@ -53,8 +53,8 @@ TEST_CASE("two instances together never go over Telegram's limits, and replies g
     fixture.call_sandbox_control("POST", "telegram/send-many", {{"users", people}, {"text", "/start"}});
     start_chats(fixture, {ann});
     const auto group = create_group_chat(fixture);
-    fixture.set_rate_limits(
-        60, 1, 20); // twice the bot's own limit, because a busy machine delivers delayed calls in bursts
+    // Twice the bot's own limit, because a busy machine delivers delayed calls in bursts.
+    fixture.set_rate_limits(60, 1, 20);
     fixture.call_sandbox_control("PUT", "settings", {{"telegram_time_scale", 10}});
 
     std::vector<new_message> messages;

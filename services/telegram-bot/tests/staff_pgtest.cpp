@@ -238,8 +238,8 @@ TEST_CASE("staff commands are unavailable until they are enabled on the site")
                   "https://school.example/profile/second-factor/bot");
         }
         CHECK(fixture.calls.size() == calls_before);
-        CHECK(contains(staff_fixture::text_of(co_await fixture.send_text(12, "/admin")),
-            "Today")); // has no second factor
+        // Has no second factor.
+        CHECK(contains(staff_fixture::text_of(co_await fixture.send_text(12, "/admin")), "Today"));
         fixture.sql("update accounts.user_roles set bot_unlocked_until = null");
         CHECK(contains(staff_fixture::text_of(co_await fixture.send_text(12, "/admin")),
             "Verify your identity on the site"));

@@ -108,8 +108,8 @@ TEST_CASE("only the buyer may pay, once, before expiry and at the right price", 
 
         const auto joes = co_await fixture.create_invoice(bot, joes_order);
         fixture.sql("update billing.payments set state = 'open'");
-        const auto unknown =
-            co_await fixture.pay_invoice(joe, joes); // nobody else's account, and nobody's order but Joe's
+        // Nobody else's account, and nobody's order but Joe's.
+        const auto unknown = co_await fixture.pay_invoice(joe, joes);
         CHECK(unknown == "paid");
     });
 }
@@ -132,8 +132,8 @@ TEST_CASE("a missed payment is found in Telegram's transactions and refunded onc
 
         const events::stars_refund_requested event{charge, base::new_uuid()};
         for (int i = 0; i < 2; ++i) {
-            fixture.sql(
-                "update telegram.star_payments set returned_at = null"); // as a crash before COMMIT leaves it
+            // As a crash before COMMIT leaves it.
+            fixture.sql("update telegram.star_payments set returned_at = null");
             const auto verdict = co_await fixture.deliver_event<on_stars_refund_requested>(bot, event);
             CHECK(verdict.what() == events::verdict::kind::ack);
             CHECK(fixture.query_number(

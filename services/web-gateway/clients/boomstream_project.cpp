@@ -37,8 +37,8 @@ async::task<file_list> boomstream_project::list_files(
     base::secret api_key, std::chrono::steady_clock::time_point deadline)
 {
     file_list out;
-    std::set<std::string>
-        seen_codes; // files and folders; a page without a new one is the last, even if `offset` is ignored
+    // Files and folders; a page without a new one is the last, even if `offset` is ignored.
+    std::set<std::string> seen_codes;
     std::vector<std::string> folders{""};
     std::size_t offset = 0;
     while (!folders.empty() && std::chrono::steady_clock::now() < deadline) {

@@ -7,8 +7,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-constexpr std::size_t max_stepik_matches =
-    5; // an email has one owner; more matches are a list to choose from
+// An email has one owner; more matches are a list to choose from.
+constexpr std::size_t max_stepik_matches = 5;
 
 // These few calls follow an author's click, so the rate limit of the route bounds them.
 struct unlimited_budget final : budget::rate_limiter

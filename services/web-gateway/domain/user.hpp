@@ -29,8 +29,8 @@ struct user
     bool has_code = false;
     int boom_code_version = 1;
     base::time_point created_at{};
-    std::optional<std::int64_t>
-        pending_stepik_user_id{}; // in place of stepik_user_id (storage/accounts/unverified_stepik_ids)
+    // In place of stepik_user_id (storage/accounts/unverified_stepik_ids).
+    std::optional<std::int64_t> pending_stepik_user_id{};
 
     // The ID that staff entered or the owner verified, whether or not it is in effect yet.
     std::optional<std::int64_t> entered_stepik_id() const
@@ -50,8 +50,8 @@ struct new_user
     bool is_code_given = true;                // the code is shown to somebody who passes it on
     std::string locale = "ru";
     bool is_locale_given = false; // chosen explicitly; else the browser may set it
-    bool is_email_proved =
-        false; // verified by the user; unverified entries of the address by others then do not conflict
+    // Verified by the user; unverified entries of the address by others then do not conflict.
+    bool is_email_proved = false;
 };
 
 // What to change; an empty optional keeps the current value.

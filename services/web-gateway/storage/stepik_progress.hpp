@@ -29,8 +29,8 @@ std::optional<trail_progress> progress_of(
 struct last_pass
 {
     base::time_point at{};
-    bool is_upper_bound =
-        false; // the lesson was passed before we first read the student: at any time until `at`
+    // The lesson was passed before we first read the student: at any time until `at`.
+    bool is_upper_bound = false;
 };
 std::optional<last_pass> last_pass_of(
     db::transaction& tx, std::int64_t course_id, std::int64_t stepik_user_id);

@@ -254,8 +254,8 @@ TEST_CASE(
     auto felix = fixture.new_browser();
     REQUIRE(felix.sign_in_by_link("felix@example.net").status == 303);
     fixture.site.wiring().urls.has_stepik_sign_in = false; // else the page shows no code
-    const auto code =
-        fixture.create_student(felix, "vera@example.org", "900"); // nobody has enrolled with it yet
+    // Nobody has enrolled with it yet.
+    const auto code = fixture.create_student(felix, "vera@example.org", "900");
     fixture.site.wiring().urls.has_stepik_sign_in = true;
     const auto id =
         fixture.gateway.query_value("select id from accounts.users where email = 'vera@example.org'");

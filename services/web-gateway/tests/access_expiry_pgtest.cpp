@@ -49,13 +49,13 @@ TEST_CASE("after access expires, every page shows the date and nothing can be wa
     publish_expired(school.gateway);
     CHECK(school.gateway.count_events("access_ended") == 0);
 
-    school.gateway.sql(
-        "update catalog.courses set access_until = '2026-01-05 12:00+00'"); // as if the hour had gone by
+    // As if the hour had gone by.
+    school.gateway.sql("update catalog.courses set access_until = '2026-01-05 12:00+00'");
     const auto page = school.browser.get("/lessons/501");
     CHECK(page.contains("” expired on 5 January 2026."));
     CHECK_FALSE(page.contains("Watch</span></button>"));
-    CHECK(school.browser.get(link, {{"Sec-Fetch-Dest", "iframe"}}).status ==
-          403); // asked for in the minute before
+    // Asked for in the minute before.
+    CHECK(school.browser.get(link, {{"Sec-Fetch-Dest", "iframe"}}).status == 403);
     CHECK(watch().header("Location") == "/lessons/501?course=5");
     CHECK(school.dashboard().contains("<small>Video access expired on 5 January 2026</small>"));
     for (const int lesson : {501, 502, 504}) {
@@ -67,8 +67,8 @@ TEST_CASE("after access expires, every page shows the date and nothing can be wa
           std::vector<std::string>{"0", "0", "0", "0"});
     publish_expired(school.gateway);
     publish_expired(school.gateway);
-    CHECK(school.gateway.count_events("access_ended") ==
-          1); // published once per expiry, for consumers that do not track the time
+    // Published once per expiry, for consumers that do not track the time.
+    CHECK(school.gateway.count_events("access_ended") == 1);
     CHECK(
         school.gateway.last_event("access_ended").at("/data/access_until") == "2026-01-05T12:00:00.000000Z");
 
@@ -101,8 +101,8 @@ TEST_CASE("an earlier expiry date must confirm the number of affected students, 
     CHECK(put(R"({"access_until": "2090-06-01T00:00:00Z"})").error_summary() ==
           "400 invalid_value students_losing_access");
     CHECK(put(R"({"access_until": null})").status == 200);
-    school.gateway.sql(
-        "delete from fixture.v_grants where state = 'confirmed'"); // nobody has anything to lose
+    // Nobody has anything to lose.
+    school.gateway.sql("delete from fixture.v_grants where state = 'confirmed'");
     CHECK(put(R"({"access_until": "2090-01-01T00:00:00Z"})").status == 200);
 }
 
@@ -344,8 +344,8 @@ TEST_CASE("an expiry and a closure follow an unverified Stepik ID, in the course
     for (const auto* table : {"student_expiries", "course_closures"})
         CHECK(school.gateway.query_value(std::string("select array(select course_id from accounts.") + table +
                                          of_second + ")") == (change == "corrected by staff" ? "{}" : "{5}"));
-    CHECK(
-        school.gateway.count_rows("accounts.v_same_person" + of_second) == 1); // no bans or quotas are shared
+    // No bans or quotas are shared.
+    CHECK(school.gateway.count_rows("accounts.v_same_person" + of_second) == 1);
     if (change != "erased")
         return;
     // After a reopening, nothing is left that a third account could inherit.

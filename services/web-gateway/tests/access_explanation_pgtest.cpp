@@ -170,8 +170,8 @@ TEST_CASE("staff see who revoked a lesson and why, in one sentence")
     CHECK(explanation.at("/trail/decision/detail") == "revoked by olga: not paid: twice");
     CHECK(explanation.at("/trail/decision/staff_reason") == "not paid: twice");
     CHECK(explanation.at("/student/sentence") == "The video for “Hello” is locked.");
-    fixture.gateway.sql(
-        "delete from fixture.v_enrollments where stepik_user_id = 900"); // a course of nobody's any more
+    // A course of nobody's any more.
+    fixture.gateway.sql("delete from fixture.v_enrollments where stepik_user_id = 900");
     CHECK(fixture.explain_access("user=" + fixture.anna + "&lesson=501").at("/stage") == "revoked");
 }
 
@@ -273,6 +273,6 @@ TEST_CASE("the explanation names purchased, gifted or won access, and its expiry
           "Your access has ended. The video unlocks when you solve all tasks in “Hello”: 1 of 3 so far.");
     fixture.set_grant_state(
         "revoked", ", entitled_by, revoked_by, has_lapsed", ", 'guest-list', 'guest-list', true");
-    CHECK(fixture.explain_access("user=" + fixture.anna + "&lesson=501").at("/stage") ==
-          "steps_missing"); // nobody has closed it
+    // Nobody has closed it.
+    CHECK(fixture.explain_access("user=" + fixture.anna + "&lesson=501").at("/stage") == "steps_missing");
 }

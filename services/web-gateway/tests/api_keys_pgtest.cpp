@@ -126,8 +126,8 @@ TEST_CASE("an expired or malformed key, or one of a deleted user, is rejected")
     CHECK(school.call_with_key(key + "0", "GET", "/v1/me/dashboard").error_summary() == "401 unauthorized ");
     CHECK(school.call_with_key("cgk_" + std::string(64, 'a'), "GET", "/v1/courses").error_summary() ==
           "401 unauthorized ");
-    CHECK(school.call_with_key(token, "GET", "/v1/me/dashboard").error_summary() ==
-          "401 unauthorized "); // the admin token is not a user
+    // The admin token is not a user.
+    CHECK(school.call_with_key(token, "GET", "/v1/me/dashboard").error_summary() == "401 unauthorized ");
     school.gateway.sql("update accounts.api_keys set expires_at = now()");
     CHECK(school.call_with_key(key, "GET", "/v1/me/dashboard").error_summary() == "401 unauthorized ");
     school.sign_in();
@@ -426,8 +426,8 @@ TEST_CASE("API keys are rate limited, and each response reports the remaining qu
     CHECK(first.headers.get("RateLimit-Limit") == "3");
     CHECK(first.headers.get("RateLimit-Remaining") == "2");
     CHECK(first.headers.get("RateLimit-Reset") == "20");
-    CHECK(school.call_with_key(key, "GET", "/v1/courses/5").headers.get("RateLimit-Remaining") ==
-          "1"); // refused ones count
+    // Refused ones count.
+    CHECK(school.call_with_key(key, "GET", "/v1/courses/5").headers.get("RateLimit-Remaining") == "1");
     CHECK(school.call_with_key(key, "GET", "/v1/me/dashboard").headers.get("RateLimit-Remaining") == "0");
     const auto over = school.call_with_key(key, "POST", "/v1/users", R"({"email": "x@example.net"})");
     CHECK(over.error_summary() == "429 too_many_requests ");
@@ -436,8 +436,8 @@ TEST_CASE("API keys are rate limited, and each response reports the remaining qu
     CHECK((wait >= 1 && wait <= 20));
     CHECK(school.call_with_key(key, "GET", "/v1/me/dashboard").error_summary() == "429 too_many_requests ");
     CHECK(school.call_with_key(other, "GET", "/v1/courses").status == 200);
-    CHECK_FALSE(
-        school.gateway.call("GET", "/v1/courses").headers.has("RateLimit-Limit")); // the operator's own token
+    // The operator's own token.
+    CHECK_FALSE(school.gateway.call("GET", "/v1/courses").headers.has("RateLimit-Limit"));
 }
 
 TEST_CASE("reads have an ETag and are sent again only after a change")
@@ -511,8 +511,8 @@ TEST_CASE("the example of every write works, and is done once under its Idempote
             const auto name = operation["operationId"].get<std::string>();
             INFO(name);
             const bool is_own = path.key().starts_with("/v1/me");
-            school.gateway.sql("delete from accounts.user_roles where user_id = '" + school.anna +
-                               "'"); // one of these gives her one
+            // One of these gives her one.
+            school.gateway.sql("delete from accounts.user_roles where user_id = '" + school.anna + "'");
             school.browser.cookies.clear();
             if (is_own)
                 school.sign_in(); // some of these end sessions

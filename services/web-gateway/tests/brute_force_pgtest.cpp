@@ -23,8 +23,8 @@ TEST_CASE("after 10 failures an account takes no code for the rest of the hour, 
     const auto wait = std::stoi(blocked.header("Retry-After"));
     CHECK(wait > 3500);
     CHECK(wait <= 3600);
-    CHECK(gateway.database_snapshot() ==
-          before); // a try that was not allowed is no failure: the wait does not grow
+    // A try that was not allowed is no failure: the wait does not grow.
+    CHECK(gateway.database_snapshot() == before);
     CHECK(browser.token().empty());
 
     SECTION("another user at the same IP address can still sign in")

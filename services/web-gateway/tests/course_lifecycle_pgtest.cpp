@@ -108,16 +108,16 @@ TEST_CASE("a copy gets the settings of its original, whose links then lead to th
     school.sign_in();
     CHECK(school.browser.get("/go/5/504").header("Location") == "/lessons/504?course=5");
     school.gateway.sql("insert into fixture.v_enrollments values (7, 900, now(), null, now(), now(), false)");
-    CHECK(school.browser.get("/go/5/504").header("Location") ==
-          "/lessons/704?course=7"); // the newest of two cohorts
+    // The newest of two cohorts.
+    CHECK(school.browser.get("/go/5/504").header("Location") == "/lessons/704?course=7");
     CHECK(school.browser.get("/go/7/704").header("Location") == "/lessons/704?course=7");
     for (const std::string passed : {"501", "502"})
         CHECK(school.browser.get("/go/5/" + passed).header("Location") == "/lessons/" + passed + "?course=5");
     school.gateway.sql(
         "delete from fixture.v_enrollments where course_id = 5; delete from fixture.v_grants; delete from fixture.v_lesson_state");
     CHECK(school.browser.get("/go/5/504").header("Location") == "/lessons/704?course=7");
-    school.gateway.sql(
-        "update catalog.courses set original_course_id = null"); // now it merely names the same video
+    // Now it merely names the same video.
+    school.gateway.sql("update catalog.courses set original_course_id = null");
     CHECK(school.browser.get("/go/5/504").status == 200);
 }
 

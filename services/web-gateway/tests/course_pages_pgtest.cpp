@@ -83,8 +83,8 @@ TEST_CASE(
 {
     course_pages_fixture school;
     school.sign_in_as(R"({"role": "author", "course_id": 7})");
-    school.add_member(
-        "clara@example.net", "333333333", R"({"role": "author", "course_id": 8})"); // not connected yet
+    // Not connected yet.
+    school.add_member("clara@example.net", "333333333", R"({"role": "author", "course_id": 8})");
     REQUIRE(school.gateway
                 .call("PUT", "/v1/courses/5",
                     R"({"stepik_client_id": "right-id", "stepik_client_secret": "right-secret"})")
@@ -100,8 +100,8 @@ TEST_CASE(
         CHECK(school.submit_connect_form(course, "right-id", "right-secret", "", "", true)
                 .contains("could not confirm that you own this course"));
     school.stubs.manages = true;
-    CHECK(school.submit_connect_form("5", "right-id", "", "", "")
-            .contains("Enter the client ID")); // the stored secret proves nothing
+    // The stored secret proves nothing.
+    CHECK(school.submit_connect_form("5", "right-id", "", "", "").contains("Enter the client ID"));
     for (const auto* course : {"5", "8"})
         CHECK(school.submit_connect_form(course, "right-id", "right-secret", "", "")
                 .contains("Another author has already connected this course."));
@@ -146,8 +146,8 @@ TEST_CASE("a pasted table is shown as a difference and saved as it was shown")
     course_pages_fixture school;
     school.sign_in_as(R"({"role": "admin"})");
     REQUIRE(school.submit_connect_form("5", "right-id", "right-secret", "right-key", "GROUP1").status == 303);
-    CHECK(school.staff_browser.get("/admin/courses/5/lessons/501/video")
-            .contains("SAAAAAAAA")); // a lesson's own subscription
+    // A lesson's own subscription.
+    CHECK(school.staff_browser.get("/admin/courses/5/lessons/501/video").contains("SAAAAAAAA"));
 
     const std::string good =
         "lesson\tpart\tcode\r\n501\t1\tAAAAAAAA\r\n501\t2\tMMMMMMMM\t\tA second <part>\r\n"

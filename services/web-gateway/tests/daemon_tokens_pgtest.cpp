@@ -129,8 +129,8 @@ TEST_CASE("a daemon acts only for the users that its slice declares", "[with-all
     const auto bot = token_of_daemon("telegram-bot");
     const auto monitor = token_of_daemon("monitor");
     const std::string lesson = "/v1/me/lessons/501?course=5";
-    school.gateway.sql("update accounts.users set telegram_id = 42 where id = '" + school.anna +
-                       "'"); // entered by staff, unverified
+    // Entered by staff, unverified.
+    school.gateway.sql("update accounts.users set telegram_id = 42 where id = '" + school.anna + "'");
     CHECK(school.send_as(bot, "GET", "/v1/me", school.anna).status == 403);
     school.link_telegram(school.anna);
     CHECK(school.send_as(bot, "GET", "/v1/me", school.anna).status == 200);

@@ -60,8 +60,8 @@ TEST_CASE("the dashboard shows each lesson's state, the reason and the next step
     CHECK(page.header("Cache-Control") == "no-store");
     CHECK(page.contains("<html lang=\"en\">"));
     CHECK(page.contains("aria-current=\"true\">Course 5</a>"));
-    CHECK(page.contains(
-        "aria-label=\"Passed 2 of 3 lessons with tasks · 1 video unlocked\"")); // "Theory" can't be passed
+    // "Theory" can't be passed
+    CHECK(page.contains("aria-label=\"Passed 2 of 3 lessons with tasks · 1 video unlocked\""));
     CHECK(page.contains("<progress value=\"2\" max=\"3\""));
     CHECK(page.contains("Progress synced 3 minutes ago."));
     CHECK(page.contains("<small>2 of 2</small>"));            // of module "Basics"
@@ -94,9 +94,9 @@ TEST_CASE("the next action is on top, and only the current module is expanded")
     CHECK(has(course_card_html(busy), "Loops"));
     CHECK(has(course_card_html(busy), "Unlocking video…"));
     CHECK(busy.contains("<details class=\"fold\" id=\"module-5-50\">"));
-    CHECK(busy.contains(
-        "<details class=\"fold\" id=\"module-5-51\" data-current open>")); // what to do next is in it
-    CHECK(has(lesson_html(busy, 504), "<small>1 of 2 tasks</small>"));     // and says why
+    // What to do next is in it.
+    CHECK(busy.contains("<details class=\"fold\" id=\"module-5-51\" data-current open>"));
+    CHECK(has(lesson_html(busy, 504), "<small>1 of 2 tasks</small>")); // and says why
 
     school.gateway.sql("update fixture.v_lesson_state set steps_passed = 0 where lesson_id = 504");
     school.set_grant(501, "confirmed", "now() - interval '2 hours'");
@@ -166,8 +166,8 @@ TEST_CASE("a course is named to visitors only if it has a video, and is public o
     CHECK(pages_with_title() == 4);
     school.gateway.sql("delete from fixture.v_public_courses");
     CHECK(pages_with_title() == 0);
-    CHECK(
-        boris.get("/help/ask").contains("name=\"course\" value=\"5\"")); // the author still gets the question
+    // The author still gets the question.
+    CHECK(boris.get("/help/ask").contains("name=\"course\" value=\"5\""));
     school.gateway.sql(
         "create or replace view catalog.v_sales_pages as"
         " select 'shop'::text as slice, 5::bigint as course_id, '/shop?course=5'::text as path");
@@ -286,8 +286,8 @@ TEST_CASE("a purchased course unlocks fully, and the student begins with its fir
         school.anna + "', 5, now())");
     for (const int lesson : {501, 502, 503, 504})
         school.set_grant(lesson, "confirmed", "now()");
-    school.gateway.sql(
-        "update fixture.v_lesson_state set steps_passed = 0 where lesson_id = 504"); // not begun
+    // Not begun.
+    school.gateway.sql("update fixture.v_lesson_state set steps_passed = 0 where lesson_id = 504");
     const auto page = school.dashboard();
     CHECK(has(course_card_html(page), "action=\"/lessons/501/watch\""));
     CHECK_FALSE(page.contains("is unlocked (")); // once for each lesson
@@ -347,8 +347,8 @@ TEST_CASE("after a refund the card says when the access ended, and offers to buy
         " revoked_by = 'billing', revocation_kind = 'entitlement_ended'; delete from fixture.v_lesson_state");
     CHECK(school.dashboard().contains("Your access expired on 5 January 2026."));
     CHECK(school.dashboard().contains(button));
-    CHECK(has(course_card_html(school.dashboard()),
-        "Solve on Stepik")); // a student of the course can still earn the videos
+    // A student of the course can still earn the videos.
+    CHECK(has(course_card_html(school.dashboard()), "Solve on Stepik"));
 
     school.gateway.sql("delete from fixture.v_enrollments");
     CHECK(course_card_html(school.dashboard()).empty());
@@ -358,8 +358,8 @@ TEST_CASE("after a refund the card says when the access ended, and offers to buy
              school.browser.get("/lessons/504").text}) // it never had a grant
         CHECK(has(shown, "href=\"/shop?course=5&amp;lesson=504\">Buy again</a>"));
 
-    school.gateway.sql(
-        "update fixture.v_grants set entitled_by = 'guest-list'"); // a guest has bought nothing
+    // A guest has bought nothing.
+    school.gateway.sql("update fixture.v_grants set entitled_by = 'guest-list'");
     CHECK(school.dashboard().contains("Your access expired on"));
     CHECK_FALSE(school.dashboard().contains("Buy again"));
 
@@ -387,8 +387,8 @@ TEST_CASE("a finished course has a page of its own, with name, date and what com
     CHECK(page.contains("3 lessons passed · 3 February 2026"));
     CHECK(page.contains("data-share=\"I completed the course “Course 5”! "));
     CHECK(page.contains("href=\"/lessons/501\">Hello <span class=\"facts\">1 video left to watch"));
-    school.gateway.sql(
-        "update fixture.v_lesson_state set backfill = true"); // Stepik does not say when that was
+    // Stepik does not say when that was.
+    school.gateway.sql("update fixture.v_lesson_state set backfill = true");
     CHECK(school.browser.get("/finished/5").contains("Completed on 3 February 2026"));
 }
 
@@ -718,8 +718,8 @@ TEST_CASE("the course cache is never stale, whichever process changed the course
 {
     classroom school;
     school.sign_in();
-    CHECK(has(
-        lesson_html(school.dashboard(), 504), "data-state=\"locked\"")); // the syllabus is kept from here on
+    // The syllabus is kept from here on.
+    CHECK(has(lesson_html(school.dashboard(), 504), "data-state=\"locked\""));
     // As another gateway or stepik-sync writes it: this process hears nothing of it.
     school.gateway.sql("update fixture.v_structure set lesson_title = 'Exercises' where lesson_id = 504");
     CHECK(has(lesson_html(school.dashboard(), 504), "Exercises"));

@@ -235,8 +235,8 @@ TEST_CASE("an author can import or ignore external buyers only for their own stu
     school.browser.post(
         "/admin/problems/external-buyers", {{"csrf", csrf}, {"course", "5"}, {"resolution", "keep"},
                                                {"what", "take"}, {"reason", "paid before"}});
-    CHECK(school.gateway.count_events("buyer_import_requested") ==
-          1); // the other account is none of this author's
+    // The other account is none of this author's.
+    CHECK(school.gateway.count_events("buyer_import_requested") == 1);
     const auto event = school.gateway.last_event("buyer_import_requested");
     CHECK(event.at("/data/user_id") == school.anna);
     CHECK(event.at("/data/resolution") == "keep");
@@ -350,8 +350,8 @@ TEST_CASE("an API client lists failures by cause and retries them")
     CHECK(requested.pluck("/requests", "lesson_id") == std::vector<std::string>{"504"});
     CHECK(school.gateway.last_event("grant_requested").at("/data/request_id") ==
           requested.at("/requests/0/request_id"));
-    CHECK(school.call_with_key(key, "GET", "/v1/dead-letters").error_summary() ==
-          "503 unavailable "); // there is no broker here
+    // There is no broker here.
+    CHECK(school.call_with_key(key, "GET", "/v1/dead-letters").error_summary() == "503 unavailable ");
 
     REQUIRE(school.gateway.call("DELETE", "/v1/users/" + school.anna + "/roles?role=ops").status == 200);
     REQUIRE(

@@ -81,8 +81,8 @@ TEST_CASE("an FAQ entry is saved once and shown to the audience of its list", "[
 
     const auto shown = [](const page_response& page) {
         std::string out;
-        const std::string mark =
-            "\"fold\">\n<summary class=\"row\"><b class=\"grow\">"; // built-in answers have ids
+        // built-in answers have ids
+        const std::string mark = "\"fold\">\n<summary class=\"row\"><b class=\"grow\">";
         for (auto at = page.text.find(mark); at != page.text.npos; at = page.text.find(mark, at)) {
             at += mark.size();
             out += page.text.substr(at, page.text.find('?', at) + 1 - at);

@@ -245,8 +245,8 @@ TEST_CASE("Google signs in a linked user, guides a user with a known email, and 
     CHECK(last.contains("Google is your only sign-in method"));
     const auto vera =
         fixture.gateway.query_value("select id from accounts.users where google_sub is not null");
-    CHECK_FALSE(fixture.gateway.call("POST", "/v1/users/" + vera + "/rotate-code", "{}")
-            .has("/boom_code")); // needs none
+    // Needs none.
+    CHECK_FALSE(fixture.gateway.call("POST", "/v1/users/" + vera + "/rotate-code", "{}").has("/boom_code"));
 
     // By the account there, whatever its email is now.
     fixture.stubs.people["vera"]["email"] = "anna@example.org";

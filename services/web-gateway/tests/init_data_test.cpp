@@ -80,8 +80,8 @@ TEST_CASE("signed initData is accepted and yields user, time and start parameter
     CHECK(verified.user.starts_with(R"({"id":424242,"first_name":"Анна & Co","last_name":"O'Hara")"));
     CHECK(verified.start_param == "lesson_501");
     CHECK(verified.hash == "7b3c08a15a5ebc6a02eba2a3069cb7c8ef7ca114dd945d3ccc4b611b249137d3");
-    CHECK(verification_outcome(sample_init_data, then, {base::secret("1:other"), bot}) ==
-          "fine"); // of several bots
+    // Of several bots.
+    CHECK(verification_outcome(sample_init_data, then, {base::secret("1:other"), bot}) == "fine");
     CHECK(verification_outcome(signed_by_bot({"auth_date=1767355200", R"(user={"id":1})"})) == "fine");
     CHECK(verify_init_data(signed_by_bot({"auth_date=1767355200", R"(user={"id":1})"}), {bot}, then)
             .start_param.empty());
@@ -121,8 +121,8 @@ TEST_CASE("a launch is good for an hour, and has a date and a user")
 {
     CHECK(verification_outcome(sample_init_data, parse_time("2026-01-02T13:00:00Z")) == "fine");
     CHECK(verify_init_data(sample_init_data, {bot}, parse_time("2026-01-02T13:00:01Z")).is_expired);
-    CHECK(verification_outcome(sample_init_data, parse_time("2026-01-02T11:59:00Z")) ==
-          "fine"); // clocks differ
+    // Clocks differ.
+    CHECK(verification_outcome(sample_init_data, parse_time("2026-01-02T11:59:00Z")) == "fine");
     CHECK(verification_outcome(sample_init_data, parse_time("2026-01-02T11:58:59Z")) ==
           "auth_date is in the future.");
     CHECK(verification_outcome(signed_by_bot({R"(user={"id":1})"})) == "auth_date is missing.");

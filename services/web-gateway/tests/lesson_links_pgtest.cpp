@@ -32,8 +32,8 @@ TEST_CASE("a lesson's link requests the student's results, within limits, and le
     CHECK(school.browser.get("/go/5/504?utm_source=stepik").header("Location") == "/lessons/504?course=5");
     CHECK(school.gateway.last_event("sync_requested").at("/data/stepik_user_id") == "900");
     CHECK(school.browser.get("/lessons/504?course=5").contains("Checking your progress"));
-    school.gateway.sql(
-        "update accounts.requests set requested_at = now() + interval '1 hour'"); // holds the cooldown
+    // Holds the cooldown.
+    school.gateway.sql("update accounts.requests set requested_at = now() + interval '1 hour'");
     school.browser.get("/go/5/504");
     CHECK(school.gateway.count_events("sync_requested") == 1);
 

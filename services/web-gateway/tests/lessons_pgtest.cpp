@@ -98,8 +98,8 @@ TEST_CASE("the main action is the next lesson, unless the lesson itself is locke
     CHECK((page.contains("<small>Lesson 3") && !page.contains("Lesson 3 of")));
     REQUIRE(page.contains(solve_next));
     CHECK(page.text.find("<a class=\"button\"") == page.text.rfind("<a class=\"button\""));
-    school.gateway.sql(
-        "delete from catalog.lesson_media where lesson_id in (502, 503)"); // nothing is to be done there
+    // Nothing is to be done there.
+    school.gateway.sql("delete from catalog.lesson_media where lesson_id in (502, 503)");
     CHECK(school.browser.get("/lessons/501").contains("rel=\"next\" href=\"/lessons/504?course=5\""));
 }
 
@@ -140,8 +140,8 @@ TEST_CASE("the lesson page has the lesson list, the next video and the homework"
         "update fixture.tasks set lesson_id = 504; delete from catalog.lesson_media where lesson_id = 504;"
         "update fixture.v_structure set is_removed = true where lesson_id = 504;"
         "update catalog.lesson_media set former_lesson_ids = '{504}' where lesson_id = 501");
-    CHECK(
-        school.browser.get("/lessons/501").contains("loops.py")); // it follows the video of a deleted lesson
+    // It follows the video of a deleted lesson.
+    CHECK(school.browser.get("/lessons/501").contains("loops.py"));
 
     school.gateway.sql(
         "insert into fulfilment.quota_days select user_id, item_id, current_date, now() + interval '1 hour' from fixture.v_bought_goods;"
@@ -282,8 +282,8 @@ TEST_CASE("a locked video never plays")
         school.browser.post("/lessons/504/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
     CHECK(refused.status == 303);
     CHECK(refused.header("Location") == "/lessons/504?course=5"); // where it says why
-    school.browser.post(
-        "/lessons/502/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}}); // asked for, not confirmed
+    // Asked for, not confirmed.
+    school.browser.post("/lessons/502/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "1"}});
     school.browser.post("/lessons/501/watch", {{"csrf", csrf}, {"course", "5"}, {"part", "7"}});
     CHECK(school.browser.post("/lessons/501/watch", {{"csrf", "guessed"}, {"course", "5"}, {"part", "1"}})
               .status == 403);
@@ -351,8 +351,8 @@ TEST_CASE("a stalled player is diagnosed once, and the page shows the result")
     CHECK(reported.contains("\"remedy\":\"contact\""));
     CHECK(reported.contains("\"lacks_devices\":true"));
     school.gateway.sql("delete from fixture.v_exhausted_activations");
-    CHECK(school.browser.post(frame, {}).contains(
-        "\"lacks_devices\":false")); // the page offers the video again
+    // The page offers the video again.
+    CHECK(school.browser.post(frame, {}).contains("\"lacks_devices\":false"));
     const auto retried = click_watch(school.browser);
     REQUIRE(school.browser.get(retried, iframe_headers).status == 302);
     CHECK(school.browser.post(retried, {{"automatic", "1"}}).contains("\"remedy\":\"window\""));
@@ -401,8 +401,8 @@ TEST_CASE("a locked lesson gives the same explanation as GET /v1/access-explanat
 {
     classroom school;
     school.sign_in();
-    CHECK(school.browser.get("/lessons/502")
-            .contains("data-updating=\"true\"")); // the page waits with the reader
+    // The page waits with the reader.
+    CHECK(school.browser.get("/lessons/502").contains("data-updating=\"true\""));
     CHECK(school.browser.get("/lessons/504").contains("data-updating=\"false\""));
     for (const int lesson : {502, 504}) {
         const auto id = std::to_string(lesson);

@@ -34,8 +34,8 @@ TEST_CASE("a lesson's row has its video's title and status, and the button that 
     CHECK_THAT(school.row_of(501), Catch::Contains("Take &lt;2&gt; · 4:10") && Catch::Contains("badge open"));
     CHECK_THAT(school.row_of(502),
         Catch::Contains("badge bad") && Catch::Contains("\"BBBBBBBB\">Add to subscription"));
-    CHECK_THAT(school.row_of(503),
-        Catch::Contains("badge moving") && Catch::Contains("Missing"));        // nobody has earned it
+    // Nobody has earned it.
+    CHECK_THAT(school.row_of(503), Catch::Contains("badge moving") && Catch::Contains("Missing"));
     CHECK_THAT(school.row_of(504), Catch::Contains("<td>Manually only</td>")); // inherited, so not bold
     const auto page = school.author.get("/admin/courses/5");
     CHECK(school.author.get("/admin/courses").contains("needs attention"));

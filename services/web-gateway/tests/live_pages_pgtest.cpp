@@ -151,8 +151,8 @@ TEST_CASE("a page's stream ends with its session")
         sse_client stream(school.gateway.executor(), school.gateway.port());
         co_await school.open_quiet_stream(stream, "/dashboard/updates", school.cookie_header());
         school.gateway.sql("delete from accounts.sessions");
-        const auto last =
-            co_await stream.next_event(20s); // the page refreshes, and is led to the sign-in page
+        // The page refreshes, and is led to the sign-in page.
+        const auto last = co_await stream.next_event(20s);
         REQUIRE(last);
         CHECK(last->event == "changed");
         const auto nothing = co_await stream.next_event(20s);

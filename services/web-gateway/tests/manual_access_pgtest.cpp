@@ -126,8 +126,8 @@ TEST_CASE("locking all lessons shows a preview, confirms once, is one entry, and
     const fields undo{{"csrf", school.clara.csrf()}, {"from", school.student_path()}};
     CHECK(school.clara.post("/admin/undo/" + batch, undo).header("Location") ==
           school.student_path("?done=undone"));
-    CHECK(school.clara.post("/admin/undo/" + batch, undo).header("Location") ==
-          school.student_path()); // nothing is left to undo
+    // Nothing is left to undo.
+    CHECK(school.clara.post("/admin/undo/" + batch, undo).header("Location") == school.student_path());
     CHECK(school.gateway.count_events("undo_requested") == 4);
     CHECK(school.gateway.last_event("undo_requested").at("/data/kind") == "revoke");
     CHECK_FALSE(school.clara.get(school.student_path()).contains("/admin/undo/"));
@@ -199,8 +199,8 @@ TEST_CASE("an author sees unenrolled students who still have access, and revokes
 
     const auto key = school.create_api_key(school.claras_id, {"read", "grants"});
     CHECK(school.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people") == "[]");
-    school.gateway.sql(
-        "update accounts.requests set requested_at = now() - interval '2 hours'"); // she has come back, and left again
+    // She has come back, and left again.
+    school.gateway.sql("update accounts.requests set requested_at = now() - interval '2 hours'");
     CHECK(school.call_with_key(key, "GET", "/v1/courses/5/former-students").at("/people/0/lessons") ==
           "[501,502]");
     CHECK(school.call_with_key(key, "POST", "/v1/courses/5/former-students", R"({"reason": "refunded"})")

@@ -219,8 +219,8 @@ TEST_CASE("the whole map is read, edited and replaced, unless it changed concurr
     CHECK(difference.at("/unchanged") == "1");
     CHECK(gateway.database_snapshot() == before);
 
-    REQUIRE(gateway.call("PUT", lesson_502, parts_body({part_body(1, "DDDDDDDD")})).status ==
-            200); // a concurrent change
+    // A concurrent change.
+    REQUIRE(gateway.call("PUT", lesson_502, parts_body({part_body(1, "DDDDDDDD")})).status == 200);
     CHECK(gateway.call("PUT", "/v1/courses/5/media", params, as_read).error_summary() ==
           "412 outdated If-Match");
     CHECK(gateway.call("PUT", "/v1/courses/5/media", params).status == 200);
@@ -337,8 +337,8 @@ TEST_CASE("rules are set, changed and removed for the course, a module and a les
     SECTION("a rule is removed")
     {
         CHECK(gateway.call("DELETE", "/v1/courses/5/rules?scope=lesson&scope_id=503").status == 204);
-        CHECK(gateway.call("DELETE", "/v1/courses/5/rules", R"({"scope": "course"})").status ==
-              204); // in the body, too
+        // In the body, too.
+        CHECK(gateway.call("DELETE", "/v1/courses/5/rules", R"({"scope": "course"})").status == 204);
         CHECK(gateway.query_value("select string_agg(scope, ' ') from catalog.v_access_rules") == "module");
         CHECK(gateway.count_events("access_rule_changed") == 5);
         CHECK(gateway.last_audit().at("/action") == "rule.remove");

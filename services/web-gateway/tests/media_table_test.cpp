@@ -130,8 +130,8 @@ TEST_CASE("a missing column changes nothing, and an unrecognized one is reported
     CHECK(read_media_table("Урок;Видео\nC++;VIDEO506\nC#;VIDEO507", media).rows == media.existing);
     CHECK(read_media_table("C++;VIDEO506\nC#;VIDEO507", media).rows == media.existing);
     CHECK(read_media_table("C++;NEWVIDE0", media).rows.at(0).subscription_code == "S506");
-    CHECK(
-        read_media_table("C++;VIDEO507", media).rows.at(0).subscription_code == "S507"); // it is the video's
+    // It is the video's.
+    CHECK(read_media_table("C++;VIDEO507", media).rows.at(0).subscription_code == "S507");
     const auto table = read_media_table("Урок;Видео;Подписка;Длительность\nC++;VIDEO506;;5:54", media);
     CHECK_FALSE(table.rows.at(0).subscription_code);
     CHECK(table.rows[0].title == "Old");

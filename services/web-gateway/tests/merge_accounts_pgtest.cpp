@@ -95,13 +95,13 @@ TEST_CASE(
     CHECK_FALSE(seen.contains("79161234567"));
     CHECK_FALSE(seen.contains("Restore access"));
     CHECK(merge_fixture::restore_access(felix, school.anna).status == 403);
-    extract_sign_in_link(merge_fixture::restore_access(
-        clara, school.anna)); // nor does it take any from the student's own author
+    // Nor does it take any from the student's own author.
+    extract_sign_in_link(merge_fixture::restore_access(clara, school.anna));
 
     school.gateway.sql("create or replace view fulfilment.v_personal_data as select '" + school.anna +
                        "'::uuid as user_id, '{}'::jsonb as data, array[6::bigint] as courses");
-    CHECK(merge_fixture::restore_access(clara, school.anna).status ==
-          403); // what Anna has sent to Felix is not Clara's to read
+    // What Anna has sent to Felix is not Clara's to read.
+    CHECK(merge_fixture::restore_access(clara, school.anna).status == 403);
 }
 
 TEST_CASE("an author can view an invited outside user whose creator is unknown", "[with-guest-list]")

@@ -284,8 +284,8 @@ TEST_CASE("a new user's launch creates one account, and offers to link an existi
     CHECK(school.post_init_data(data).contains("https://t.me/coursegate_bot?start=link"));
     CHECK(school.get(school.token_for(data), "/app/parts/dashboard").status == 200);
     CHECK_FALSE(school.post_init_data(make_init_data()).contains("start=link"));
-    CHECK(school.gateway.count_rows("accounts.v_new_telegram_links") ==
-          0); // the bot has nothing to say to a sign-up
+    // The bot has nothing to say to a sign-up.
+    CHECK(school.gateway.count_rows("accounts.v_new_telegram_links") == 0);
 
     school.gateway.sql(
         "update accounts.users set telegram_id = null, telegram_verified_at = null where telegram_id = 99");

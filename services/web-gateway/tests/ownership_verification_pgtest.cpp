@@ -108,8 +108,8 @@ struct two_authors_fixture : site_with_providers
         const auto done =
             browser.post("/login/email/link", {{"csrf", page.hidden_field("csrf")}, {"token", token}});
         REQUIRE(done.status == 303);
-        return !done.header("Location")
-                    .starts_with("/login/email/link"); // else the page asks for another sign-in method
+        // Else the page asks for another sign-in method.
+        return !done.header("Location").starts_with("/login/email/link");
     }
     bool try_email_sign_in(test_browser& browser, const std::string& email)
     {
@@ -173,8 +173,8 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
         CHECK(link_request.at("/accounts/0/made_by") == "bob@example.net");
         CHECK(link_request.at("/accounts/0/has_stepik") == "false"); // Bob has only entered the ID
         CHECK(link_request.at("/accounts/0/purchases") == "[]");
-        CHECK(fixture.gateway.count_rows("accounts.users where telegram_id is not null") ==
-              0); // until she says yes
+        // Until she says yes.
+        CHECK(fixture.gateway.count_rows("accounts.users where telegram_id is not null") == 0);
         CHECK(fixture.confirm_link(link_request, 43).error_summary() == "404 proof_not_found question");
         CHECK(fixture.confirm_link(link_request).at("/user_id") == trap);
         fixture.sign_in("telegram", vera, "vera");
@@ -188,8 +188,8 @@ TEST_CASE("author-issued credentials stop working once the owner signs in by any
     auto bob = fixture.new_browser();
     CHECK(bob.sign_in(email, "777777777").status == 422);
     CHECK_FALSE(fixture.try_sign_in_link(bob, kept_link));
-    CHECK(fixture.try_email_link(bob, saved_token) ==
-          (method == "google")); // there it lies unused in her own mailbox
+    // There it lies unused in her own mailbox.
+    CHECK(fixture.try_email_link(bob, saved_token) == (method == "google"));
     CHECK(fixture.link_via_bot(opens_invitation, 66).status == 404);
     CHECK(fixture.link_via_bot(shares_phone, 66).status == 404);
     auto reader = fixture.new_browser();
@@ -218,15 +218,15 @@ TEST_CASE(
         REQUIRE(bob.sign_in("mine@bob.example", "777777777").status == 303);
     if (sign_in_method == "google")
         REQUIRE(fixture.link("google", bob, "bob").status == 303);
-    CHECK(fixture.link_via_bot(shares_phone).error_summary() ==
-          "404 proof_not_found phone"); // no proof claims it any more
+    // No proof claims it any more.
+    CHECK(fixture.link_via_bot(shares_phone).error_summary() == "404 proof_not_found phone");
     fixture.gateway.sql(
         "insert into accounts.lesson_views (course_id, lesson_id, user_id) values (6, 501, '" + trap + "')");
 
     auto vera = fixture.new_browser();
     REQUIRE(fixture.try_sign_in_link(vera, fixture.sign_in_link_from_bob(trap)));
-    CHECK(fixture.gateway.count_rows("accounts.v_delegated_sessions") ==
-          (sign_in_method == "code" ? 2 : 1)); // billing sells nothing of Alice's there
+    // Billing sells nothing of Alice's there.
+    CHECK(fixture.gateway.count_rows("accounts.v_delegated_sessions") == (sign_in_method == "code" ? 2 : 1));
     CHECK(vera.post("/profile/api-keys", {{"csrf", vera.csrf()}})
             .header("Location")
             .starts_with("/profile/sign-in-methods"));
@@ -272,15 +272,15 @@ TEST_CASE("verifying a phone merges the unclaimed accounts that have it", "[with
     const auto link_request = fixture.link_via_bot(shares_phone);
     CHECK(link_request.pluck("/accounts", "made_by") ==
           std::vector<std::string>{"bob@example.net", "alice@example.net"});
-    const auto late =
-        fixture.create_student_as("bob", "late@bob.example", phone); // she was not asked about this one
+    // She was not asked about this one.
+    const auto late = fixture.create_student_as("bob", "late@bob.example", phone);
     CHECK(fixture.confirm_link(link_request).at("/user_id") == bobs);
     CHECK(fixture.gateway.query_value(
               "select string_agg(user_id::text, ' ') from accounts.v_merged_accounts") == alices);
     CHECK(fixture.gateway.count_rows("accounts.v_unlocks where course_id = 5 and user_id = '" + bobs + "'") ==
           1);
-    CHECK(fixture.post_as_bob("/admin/students/" + bobs + "/sign-in-link").status ==
-          403); // it has Alice's lessons now
+    // It has Alice's lessons now.
+    CHECK(fixture.post_as_bob("/admin/students/" + bobs + "/sign-in-link").status == 403);
     CHECK(fixture.confirm_link(fixture.link_via_bot(shares_phone)).at("/user_id") == bobs);
     CHECK(fixture.gateway.query_value("select merged_into from accounts.users where id = '" + late + "'") ==
           bobs);
@@ -317,8 +317,8 @@ TEST_CASE("an invitation leads into nobody's account, and takes effect when its 
         });
     };
     minute_passes();
-    CHECK(fixture.gateway.count_rows("accounts.v_merged_accounts") ==
-          0); // an ordinary sign-in shows her to nobody
+    // An ordinary sign-in shows her to nobody.
+    CHECK(fixture.gateway.count_rows("accounts.v_merged_accounts") == 0);
     CHECK(fixture.gateway.query_value("select verified_at from accounts.v_emails where user_id = '" + id +
                                       "'") == verified_at); // guests
     fixture.gateway.sql(
@@ -382,8 +382,8 @@ TEST_CASE(
     CHECK(calls("GET").status == 404);
     CHECK(renames() == 404);
     CHECK(takes_link() == 404);
-    fixture.gateway.sql(
-        "update fixture.v_grants set cause = 'backfill'"); // by the rule `always`, which an admin has set
+    // By the rule `always`, which an admin has set.
+    fixture.gateway.sql("update fixture.v_grants set cause = 'backfill'");
     CHECK(calls("GET").at("/telegram_id") == "null");
     CHECK(takes_link() == 403);
     fixture.gateway.sql(

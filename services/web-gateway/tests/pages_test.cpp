@@ -82,8 +82,8 @@ TEST_CASE("a page speaks the reader's language from its first line on")
     CHECK(ru.headers.get("Content-Language") == "ru");
     CHECK(has(test_pages().render("login", {}, reader_in_language("uk")).body, "<h1>Увійти</h1>"));
     CHECK(has(test_pages().render("login", {}, reader_in_language("en")).body, "<h1>Sign in</h1>"));
-    CHECK(has(test_pages().render("login", {}, reader_in_language("fr")).body,
-        "<h1>Войти</h1>")); // not one of ours
+    // Not one of ours.
+    CHECK(has(test_pages().render("login", {}, reader_in_language("fr")).body, "<h1>Войти</h1>"));
     CHECK_FALSE(has(ru.body, "{{"));
 }
 

@@ -147,8 +147,8 @@ TEST_CASE("a password is set by the link in an email, and signs in")
             .starts_with("$argon2id$v=19$m=32768,t=3,p=1$"));
     test_browser late(school.gateway);
     CHECK(late.get(link).status == 404);
-    CHECK(browser.get(link).header("Location") ==
-          "/profile/password"); // a signed-in user sees that a password is set
+    // A signed-in user sees that a password is set.
+    CHECK(browser.get(link).header("Location") == "/profile/password");
 
     test_browser other(school.gateway);
     const auto in =
@@ -187,8 +187,8 @@ TEST_CASE("the password page does not reveal which accounts exist")
 {
     passwords_fixture school;
     school.set_up_password();
-    const auto created =
-        school.gateway.call("POST", "/v1/users", R"({"email": "boris@example.org"})"); // without a password
+    // Without a password.
+    const auto created = school.gateway.call("POST", "/v1/users", R"({"email": "boris@example.org"})");
     REQUIRE(created.status == 201);
     std::vector<std::string> pages;
     for (const auto* email : {"anna@example.org", "boris@example.org", "nobody@example.org", "no address"}) {
@@ -336,8 +336,8 @@ TEST_CASE("a password can be removed unless it is the only sign-in method")
     CHECK(school.gateway.count_rows("accounts.password_hashes") == 1);
 
     school.gateway.sql("update accounts.users set google_sub = 'g-anna' where id = '" + school.anna + "'");
-    CHECK(browser.post("/profile/password/remove", {{"csrf", browser.csrf()}}).status ==
-          409); // there is no Google here
+    // There is no Google here.
+    CHECK(browser.post("/profile/password/remove", {{"csrf", browser.csrf()}}).status == 409);
     if (GENERATE(true, false))
         methods.google.emplace().issuer = "https://accounts.example.org";
     else
@@ -457,8 +457,8 @@ TEST_CASE("an email change requires verification, and the old address is notifie
     CHECK(notification->email == "anna@example.org");
     CHECK(notification->account_email == "anna@example.net");
     CHECK(reader.get(old_link).status == 404); // what was emailed to the old one opens nothing any more
-    CHECK(school.browser.get(path).contains(
-        "Your account email is anna@example.net."));                        // the email opened again
+    // The email opened again.
+    CHECK(school.browser.get(path).contains("Your account email is anna@example.net."));
     CHECK(outsider.sign_in("anna@example.net", "123456789").status == 422); // the email was a proof
     const auto same = passwords_fixture::request_email_change(school.browser, "anna@example.net");
     CHECK(same.status == 422);

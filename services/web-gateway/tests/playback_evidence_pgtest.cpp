@@ -152,8 +152,8 @@ TEST_CASE(
     school.gateway.sql(
         "insert into fixture.v_buyer_requests select request_id, user_id, 5, 'refused', '', now() from accounts.requests;"
         "update accounts.requests set requested_at = now() - interval '59 minutes'");
-    CHECK(school.browser.post(school.open_player(501), automatic)
-            .contains("\"is_failure\":false")); // no cause is known
+    // No cause is known.
+    CHECK(school.browser.post(school.open_player(501), automatic).contains("\"is_failure\":false"));
     CHECK(school.gateway.count_rows("accounts.v_requests where is_automatic") == 1);
     school.gateway.sql("update accounts.requests set requested_at = now()");
     CHECK(school.browser.post(link, {}).status == 202);

@@ -73,8 +73,8 @@ TEST_CASE("sign-in methods cannot be changed without a fresh sign-in")
         CHECK(school.browser.post(target, sent).header("Location") == "/login/reauthenticate");
     }
     CHECK(school.gateway.database_snapshot() == before);
-    CHECK(school.browser.get("/profile/password").header("Location") ==
-          "/login/reauthenticate"); // before anything is typed
+    // Before anything is typed.
+    CHECK(school.browser.get("/profile/password").header("Location") == "/login/reauthenticate");
 }
 
 TEST_CASE("a submitted form resumes after reauthentication")

@@ -90,8 +90,8 @@ public:
 
     // As the owner of the database.
     void sql(const std::string& script);
-    std::string query_value(
-        const std::string& query); // the first field; "(none)" where there is none or null
+    // The first field; "(none)" where there is none or null.
+    std::string query_value(const std::string& query);
     int count_rows(const std::string& from);
 
     // Everything a write could leave behind, as one text: equal before and after means that nothing was

@@ -73,8 +73,8 @@ TEST_CASE("an admin sets up a second factor, and is asked for it at each sign-in
     const auto page = emil.get("/profile/second-factor?for=staff");
     CHECK(page.contains("Admins must set this up"));
     const authenticator phone(page);
-    CHECK(phone.secret ==
-          authenticator(emil.get("/profile/second-factor?for=staff")).secret); // it was scanned already
+    // It was scanned already.
+    CHECK(phone.secret == authenticator(emil.get("/profile/second-factor?for=staff")).secret);
     const auto wrong = emil.post("/profile/second-factor",
         {{"csrf", page.hidden_field("csrf")}, {"once", page.hidden_field("once")}, {"code", "000 000"}});
     CHECK(wrong.status == 422);
@@ -95,8 +95,8 @@ TEST_CASE("an admin sets up a second factor, and is asked for it at each sign-in
     CHECK(again.get("/admin/students").status == 200);
 
     auto third = school.signed_in_browser("emil@example.net");
-    CHECK(two_factor_fixture::submit_code(third, phone.code(1)).status ==
-          422); // somebody read it over the shoulder
+    // Somebody read it over the shoulder.
+    CHECK(two_factor_fixture::submit_code(third, phone.code(1)).status == 422);
     CHECK(two_factor_fixture::submit_code(third, " " + spare).status == 303);
     CHECK(third.get("/dashboard").status == 200);
     auto fourth = school.signed_in_browser("emil@example.net");

@@ -227,8 +227,8 @@ TEST_CASE("multiple gateways share sessions, limits and sign-outs")
     test_browser second_browser(gateway, another.port());
     second_browser.cookies = here.cookies;
     CHECK(second_browser.is_signed_in());
-    CHECK(second_browser.post("/logout", {{"csrf", here.csrf()}}).status ==
-          303); // the form of one, sent to the other
+    // The form of one, sent to the other.
+    CHECK(second_browser.post("/logout", {{"csrf", here.csrf()}}).status == 303);
     CHECK_FALSE(here.is_signed_in());
 
     const auto csrf = here.get("/login").hidden_field("csrf");

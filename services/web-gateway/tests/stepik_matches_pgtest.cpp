@@ -58,8 +58,8 @@ TEST_CASE_METHOD(roster, "a Stepik user matched by email is linked once, and an 
           "stepik-sync matched by email among the students of course 5");
     CHECK(query_value("select count(*) from accounts.outbox where type = 'account_linked'") == "1");
     CHECK(simulate_email_match(900) == stepik_match_outcome::obsolete); // the message again
-    CHECK(simulate_email_match(901) ==
-          stepik_match_outcome::obsolete); // another course knows somebody else by it
+    // Another course knows somebody else by it.
+    CHECK(simulate_email_match(901) == stepik_match_outcome::obsolete);
     CHECK(linked_stepik_id() == "900");
     CHECK(
         query_value("select outcome || ' ' || stepik_user_id from accounts.stepik_matches") == "linked 900");

@@ -155,8 +155,8 @@ TEST_CASE("buyers and invited guests get an account without a course", "[with-al
     {
         fixture.stubs.people["vera"] = {{"sub", "t-vera"}, {"id", 1902}};
         CHECK(fixture.sign_in("telegram", browser, "vera", "/dashboard").status == 403);
-        CHECK(fixture.gateway.count_rows("accounts.users") ==
-              0); // most have an account, which Telegram is not linked to yet
+        // Most have an account, which Telegram is not linked to yet.
+        CHECK(fixture.gateway.count_rows("accounts.users") == 0);
         CHECK(fixture.sign_in("telegram", browser, "vera", "/shop").header("Location") == "/shop");
         CHECK(fixture.gateway.query_value("select email || ' ' || telegram_id from accounts.users") ==
               "telegram-1902@no-mail.invalid 1902");
@@ -198,8 +198,8 @@ TEST_CASE("Stepik sign-in claims a pre-created account and revokes staff-issued 
     CHECK(fixture.sign_in("stepik", browser, "900").header("Location") == "/dashboard");
     CHECK(fixture.session_user_id(browser) == id);
     CHECK(fixture.gateway.query_value("select stepik_user_id from accounts.users") == "900");
-    CHECK(fixture.gateway.count_rows("accounts.users where telegram_id is not null") ==
-          0); // somebody else entered it
+    // Somebody else entered it.
+    CHECK(fixture.gateway.count_rows("accounts.users where telegram_id is not null") == 0);
     CHECK(fixture.gateway.count_rows("accounts.audit_log where action = 'identity.claim'") == 1);
     CHECK(fixture.gateway.query_value("select email from accounts.v_users") ==
           fixture.gateway.query_value("select email from accounts.users"));

@@ -61,8 +61,8 @@ TEST_CASE("a student is found by email, name, Stepik ID and Telegram name, page 
         CHECK_FALSE(page.contains("clara@example.net"));
     }
     CHECK(school.emil.get("/admin/students?q=nobody").contains("No contacts found."));
-    CHECK(school.emil.get("/admin/students?q=90")
-            .contains("No contacts found.")); // a whole ID, not a part of it
+    // A whole ID, not a part of it.
+    CHECK(school.emil.get("/admin/students?q=90").contains("No contacts found."));
     CHECK(school.emil.get("/admin/students?q=%25").contains(school.anna_page_path()));
     school.gateway.sql(
         "insert into accounts.users (id, email) select gen_random_uuid(), 'n' || n || '@example.com'"
@@ -349,8 +349,8 @@ TEST_CASE("student details and the access code are changed with a reason")
               school.anna + "'") == "anna@example.com-");
     CHECK(school.gateway.last_audit().at("/reason") == "she asked");
     const auto changed = school.gateway.database_snapshot();
-    CHECK(school.emil.post(school.anna_page_path("/account"), account).status ==
-          303); // once more, by a double click
+    // Once more, by a double click.
+    CHECK(school.emil.post(school.anna_page_path("/account"), account).status == 303);
     CHECK(school.gateway.database_snapshot() == changed);
     account[1].second = "emil@example.net";
     CHECK(school.emil.post(school.anna_page_path("/account"), account).contains("Email: already in use."));
@@ -390,8 +390,8 @@ TEST_CASE("student details and the access code are changed with a reason")
     const auto code = created.text.substr(at + 13, 9);
     CHECK(school.browser.sign_in("anna@example.com", "123456789").status == 422);
     CHECK(school.browser.sign_in("anna@example.com", code).status == 303);
-    CHECK(school.emil.post(school.anna_page_path("/rotate-code"), form)
-            .contains(code)); // once more, by a double click: no other code
+    // Once more, by a double click: no other code.
+    CHECK(school.emil.post(school.anna_page_path("/rotate-code"), form).contains(code));
     CHECK(school.gateway.count_events("boom_code_rotated") == 1);
 }
 
@@ -414,8 +414,8 @@ TEST_CASE("an admin gives roles and takes them away with a reason, but never the
     CHECK(set_role(school.emil, hers, "give", "author", "5").status == 303); // once more, by a double click
     CHECK(set_role(school.emil, hers, "give", "author").contains("Course: this field is required."));
     CHECK(set_role(school.emil, hers, "give", "root").status == 422);
-    CHECK_FALSE(
-        school.clara.get(school.anna_page_path()).contains("Add a role")); // an author makes nobody one
+    // An author makes nobody one.
+    CHECK_FALSE(school.clara.get(school.anna_page_path()).contains("Add a role"));
     CHECK(set_role(school.clara, hers, "give", "author", "5").status == 403);
     CHECK(school.gateway.database_snapshot() == snapshot);
     CHECK(school.emil

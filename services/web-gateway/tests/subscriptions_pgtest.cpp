@@ -121,8 +121,8 @@ TEST_CASE("the author is asked for a type that Boomstream does not report")
     school.sync_types();
     CHECK(school.stored_type("SILENT") == "single");
     CHECK(school.gateway.call("GET", "/v1/problems").size("/problems") == 0);
-    CHECK(
-        school.author.get("/admin/courses/5/settings").contains("<legend>SILENT</legend>")); // to correct it
+    // To correct it.
+    CHECK(school.author.get("/admin/courses/5/settings").contains("<legend>SILENT</legend>"));
 }
 
 TEST_CASE("a subscription that was deleted in Boomstream can be replaced in the settings")

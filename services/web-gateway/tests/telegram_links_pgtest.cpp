@@ -86,8 +86,8 @@ TEST_CASE("the bot acts on behalf of a user with that user's current permissions
     school.sign_in();                     // her code ends when she has Telegram
     for (const auto& user_id : {school.anna, school.clara, school.emil})
         school.link_telegram(user_id);
-    school.gateway.sql(
-        "update accounts.user_roles set bot_unlocked_until = 'infinity'"); // opened on the site
+    // Opened on the site.
+    school.gateway.sql("update accounts.user_roles set bot_unlocked_until = 'infinity'");
     CHECK(school.call_as_bot("GET", "/v1/me", {}, school.anna).at("/email") == "anna@example.org");
     CHECK(school.call_as_bot("PATCH", "/v1/me", R"({"locale": "uk"})", school.anna).at("/locale") == "uk");
     auto row = school.gateway.last_audit();
@@ -184,8 +184,8 @@ TEST_CASE("a profile link opened in Telegram links that account, once")
         "update accounts.users set telegram_id = 66, telegram_verified_at = now() where id = '" +
         school.boris + "'");
     const auto before = school.gateway.database_snapshot();
-    CHECK(school.post_telegram_link(66, "token", token).error_summary() ==
-          "409 duplicate telegram_id"); // Boris opened it
+    // Boris opened it.
+    CHECK(school.post_telegram_link(66, "token", token).error_summary() == "409 duplicate telegram_id");
     CHECK(school.gateway.database_snapshot() == before);
 
     const auto events = school.gateway.count_events("account_linked");
@@ -292,8 +292,8 @@ TEST_CASE("an emailed code verifies account ownership, and guesses are limited")
     REQUIRE(code.size() == 8);
     CHECK(school.gateway.database_snapshot().find(code) == std::string::npos);
 
-    CHECK(school.post_telegram_link(43, "code", code).error_summary() ==
-          "409 wrong_code code"); // is for another Telegram account
+    // Is for another Telegram account.
+    CHECK(school.post_telegram_link(43, "code", code).error_summary() == "409 wrong_code code");
     CHECK(school.post_telegram_link(44, "code", code).error_summary() == "404 proof_not_found code");
     CHECK(school.post_telegram_link(42, "code", "00000000").error_summary() == "409 wrong_code code");
     const auto spaced = code.substr(0, 4) + " " + code.substr(4);

@@ -123,8 +123,8 @@ TEST_CASE("the widget has a page of its own, and what it brings belongs to the b
     const auto page = follow_to_widget(
         browser, browser.post("/profile/identities/telegram/link", {{"csrf", browser.csrf()}}));
     auto back = link();
-    CHECK(
-        browser.get("/login/telegram/widget").status == 403); // a link from elsewhere does not know the state
+    // A link from elsewhere does not know the state.
+    CHECK(browser.get("/login/telegram/widget").status == 403);
     CHECK(page.contains("src=\"https://telegram.org/js/telegram-widget.js?22\""));
     CHECK(page.contains("data-telegram-login=\"course_bot\""));
     CHECK_FALSE(page.contains("csrf"));

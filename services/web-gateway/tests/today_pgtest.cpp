@@ -305,8 +305,8 @@ TEST_CASE(
     CHECK(school.clara.get("/admin").contains(sales));
     school.gateway.sql(
         "insert into billing.seller_courses (course_id, seller_id) select 7, seller_id from billing.sellers");
-    CHECK_FALSE(
-        school.clara.get("/admin").contains(sales)); // a seller's money needs the right in all of its courses
+    // A seller's money needs the right in all of its courses.
+    CHECK_FALSE(school.clara.get("/admin").contains(sales));
 
     school.gateway.sql("insert into accounts.student_expiries (user_id, course_id, access_until) values ('" +
                        school.anna + "', 5, now() + interval '8 days')");

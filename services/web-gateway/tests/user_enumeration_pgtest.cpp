@@ -161,8 +161,8 @@ struct enumeration_fixture : classroom
                 !any_of({"stream", "updates", "choice", "videos", "dead-letters", "/v1/me"}))
                 run_probe({"GET " + route.pattern});
         }
-        seen.push_back(gateway.query_value(
-            "select string_agg(type, ' ' order by id) from accounts.outbox")); // feed and webhooks
+        // Feed and webhooks.
+        seen.push_back(gateway.query_value("select string_agg(type, ' ' order by id) from accounts.outbox"));
     }
 };
 

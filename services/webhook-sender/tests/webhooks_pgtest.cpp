@@ -63,8 +63,8 @@ TEST_CASE("an event arrives signed, and a student's next one waits until it has 
                fixture.count_deliveries("attempt_count = 1 and claimed_until is null") == 2;
     });
     auto ids = ids_of(fixture.endpoint.requests); // of two students: in any order
-    CHECK(std::set(ids.begin(), ids.end()) ==
-          std::set{first, other}); // not the second one of the first student
+    // Not the second one of the first student.
+    CHECK(std::set(ids.begin(), ids.end()) == std::set{first, other});
 
     const auto path = "/v1/webhooks/" + hook["webhook_id"].get<std::string>();
     const auto rows = fixture.call_api("GET", path + "/deliveries?state=pending").body["deliveries"];
@@ -264,8 +264,8 @@ TEST_CASE(
     params[1].second = fixture.endpoint.url();
     const auto response = fixture.gateway.post(fixture.clara, "/admin/webhooks", params);
     const auto secret = response.text.substr(response.text.find("whsec_"), 50);
-    CHECK(page_contains(
-        fixture.gateway.post(fixture.clara, "/admin/webhooks", params), secret)); // a double click
+    // A double click.
+    CHECK(page_contains(fixture.gateway.post(fixture.clara, "/admin/webhooks", params), secret));
     CHECK(fixture.count_rows("webhooks.webhooks") == 1);
     CHECK(fixture.count_rows("webhooks.outbox where body like '%whsec_%' or body like '%/hook%'") == 0);
     const auto path = "/admin/webhooks/" + fixture.query_value("select webhook_id from webhooks.webhooks");

@@ -190,11 +190,11 @@ async::task<http::response> handle_checkout(const context& ctx, http::request& r
 {
     const auto product_id = site::path_uuid(request, "product");
     auto form = site::submitted_form(request);
-    const auto option =
-        form.text_if_sent("payment_method"); // nothing: the buyer wants to see the price first
+    // Nothing: the buyer wants to see the price first.
+    const auto option = form.text_if_sent("payment_method");
     const auto nonce = option ? form.text("once") : form.text_or("once", "");
-    const auto expected_unlock_mode = form.text_if_sent(
-        "unlock_mode"); // the unlock mode that the page showed; nothing: a page from the previous version
+    // The unlock mode that the page showed; nothing: a page from the previous version.
+    const auto expected_unlock_mode = form.text_if_sent("unlock_mode");
     auto checkout = read_checkout_form(form);
     form.reject_unread_fields();
     if (!option) // by a redirect, so that the back button and a reload show the discount again

@@ -12,8 +12,8 @@ namespace coursegate::billing {
 struct currency_option
 {
     payment_option option;
-    order_input
-        replacement; // without an order id; has the old order's promo code if the code counts in this currency
+    // Without an order id; has the old order's promo code if the code counts in this currency.
+    order_input replacement;
 };
 
 // With today's prices. Empty if the order is not open, or if a part of its money has arrived.

@@ -37,8 +37,8 @@ struct product_view
     bool is_sold_out = false;                // for this visitor, who may have a seat already
     std::optional<order> reservation;        // the visitor's unpaid order that holds seats
     std::optional<waitlist_status> waitlist; // set if the visitor may want more seats than are left
-    std::optional<base::time_point>
-        renewal_start{};                      // set if buying would renew: when the visitor's term ends
+    // Set if buying would renew: when the visitor's term ends.
+    std::optional<base::time_point> renewal_start{};
     std::optional<subscription> subscribed;   // the visitor's, unless it is cancelled
     std::vector<std::string> replaced_titles; // of the subscriptions that one to this product would end
     std::vector<provider_kind> renewing_providers;

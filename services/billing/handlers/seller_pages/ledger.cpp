@@ -182,8 +182,8 @@ async::task<http::response> export_ledger_csv(
         });
         site::csv_chunk out;
         for (const auto& row : rows) {
-            const bool is_inflow =
-                row.amount.parts > 0; // a spreadsheet would read a leading minus as a formula
+            // A spreadsheet would read a leading minus as a formula.
+            const bool is_inflow = row.amount.parts > 0;
             const auto amount = format_csv_amount(
                 {is_inflow ? row.amount.parts : -row.amount.parts, row.amount.currency}, tr);
             out.rows += csv.format_row(

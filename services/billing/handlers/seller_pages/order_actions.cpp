@@ -148,8 +148,8 @@ async::task<http::response> handle_confirm_bank_transfer(
                                                       : site::validate_uuid(payment_param, "payment");
         require_belongs_to_order(
             contains_id(list_order_payments(tx, order.order_id), &payment::payment_id, payment_id));
-        require_gift_permission(
-            viewer, find_product(tx, order.product_id).value()); // only staff confirm that the money arrived
+        // Only staff confirm that the money arrived.
+        require_gift_permission(viewer, find_product(tx, order.product_id).value());
         confirm_bank_transfer(tx, by, payment_id, parse_amount_field(amount, order.total.currency));
     };
     co_return co_await apply_order_action(ctx, request, viewer, call, change, empty_refund_fields);

@@ -21,8 +21,8 @@ namespace {
 
 using texts::msg;
 
-constexpr std::int64_t max_image_bytes =
-    30'000'000; // of a seller: 200 products with both images at their largest
+// Of a seller: 200 products with both images at their largest.
+constexpr std::int64_t max_image_bytes = 30'000'000;
 
 constexpr db::statement select_landing{"billing.select_landing", R"(
     with sold as (select distinct course_id from billing.product_contents where product_id = $1 and item_id is null),

@@ -45,8 +45,8 @@ struct landing_content
     landing_texts texts;
     std::string cover; // paths of the seller's images; empty: none
     std::string face;
-    std::string
-        free_lesson; // "/free/5/501": the first lesson of the product's courses that plays for anonymous visitors
+    // "/free/5/501": the first lesson of the product's courses that plays for anonymous visitors
+    std::string free_lesson;
     std::string free_title;
     bool has_poster = false;        // of the free lesson
     std::int64_t students = 0;      // of the product's courses, at Stepik

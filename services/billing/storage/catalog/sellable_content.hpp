@@ -21,8 +21,8 @@ struct outlined_module
     std::string title;
     std::vector<outlined_lesson> lessons;
 };
-std::vector<outlined_module> load_course_outline(
-    db::transaction& tx, std::int64_t course_id); // without lessons that are gone from Stepik
+// Without lessons that are gone from Stepik.
+std::vector<outlined_module> load_course_outline(db::transaction& tx, std::int64_t course_id);
 
 // An item that another daemon offers for sale (billing.v_goods).
 struct sellable_item
@@ -32,7 +32,7 @@ struct sellable_item
     std::string title;
     bool is_by_piece = false;
 };
-std::vector<sellable_item> list_sellable_items(
-    db::transaction& tx, const std::vector<std::int64_t>& courses); // by title
+// By title.
+std::vector<sellable_item> list_sellable_items(db::transaction& tx, const std::vector<std::int64_t>& courses);
 
 } // namespace coursegate::billing

@@ -150,8 +150,8 @@ struct product_offer
     base::uuid seller_id{};
     std::optional<std::int64_t> price; // in the buyer's currency
     int max_quantity = 1;              // by the limits of an order and of a person
-    std::optional<int>
-        seats{};       // that the buyer can order; nothing: unlimited. Not set by load_product_offer()
+    // That the buyer can order; nothing: unlimited. Not set by load_product_offer().
+    std::optional<int> seats{};
     std::string terms; // JSON
     std::string terms_version;
 };

@@ -174,8 +174,8 @@ events::notification_requested purchase_notification(db::transaction& tx, const 
         order_notification(events::sender::course_if(order.is_complimentary, course_id), order, "paid",
             order.is_renewal() ? msg("“{title}” is renewed") : msg("You now have access to “{title}”"),
             purchase_notification_text(order), {});
-    notification.order_id =
-        order.order_id; // also of a renewal: after a long outage its buyer must join the channel again
+    // Also of a renewal: after a long outage its buyer must join the channel again.
+    notification.order_id = order.order_id;
     if (order.unlock_mode != unlock_mode::no_videos && !order.is_renewal())
         notification.values["how"] = unlock_mode_text(tr, order.unlock_mode);
     if (!order.is_complimentary)
@@ -301,8 +301,8 @@ void settle_order(db::transaction& tx, const base::uuid& order_id, const events:
     settlement_input status{order.state, order.total.parts, db::get<std::int64_t>(row, "at_hand"),
         db::get<bool>(row, "is_owned"), db::get<bool>(row, "has_ended")};
     status.is_off_sale = db::get<bool>(row, "is_off_sale");
-    status.has_closed_course =
-        !order.is_renewal() && db::get<bool>(row, "has_closed_course"); // a renewal is held instead
+    // A renewal is held instead.
+    status.has_closed_course = !order.is_renewal() && db::get<bool>(row, "has_closed_course");
     if (decide_settlement(status).pays_order && order.is_renewal() &&
         tx.exec(select_own_charge, order_id).empty())
         status.is_unusable = is_payment_unwanted(load_renewal_state(tx, order.subscription_id.value()));

@@ -47,15 +47,15 @@ struct order
     std::optional<base::time_point> paid_at{};
     std::optional<base::time_point> begins_at{};
     std::optional<base::time_point> ends_at{};
-    billing::unlock_mode unlock_mode =
-        billing::unlock_mode::no_videos; // the product's mode when it was ordered
-    bool holds_seats = false;            // seats are limited, so `expires_at` is never extended
-    int quantity = 1;                    // the prices are those of all items together
-    int returned = 0;                    // items that were refunded one by one
-    std::int64_t withheld_amount = 0;    // the amount of their price that the seller kept, in minor units
-    std::string tracking_tag{};          // the ?from= tag; empty: none
-    bool is_test = false;                // paid with test money or, while unpaid, last sent to a test account
-    bool has_renewal_consent = false;    // the buyer has agreed to automatic renewal
+    // The product's mode when it was ordered.
+    billing::unlock_mode unlock_mode = billing::unlock_mode::no_videos;
+    bool holds_seats = false;         // seats are limited, so `expires_at` is never extended
+    int quantity = 1;                 // the prices are those of all items together
+    int returned = 0;                 // items that were refunded one by one
+    std::int64_t withheld_amount = 0; // the amount of their price that the seller kept, in minor units
+    std::string tracking_tag{};       // the ?from= tag; empty: none
+    bool is_test = false;             // paid with test money or, while unpaid, last sent to a test account
+    bool has_renewal_consent = false; // the buyer has agreed to automatic renewal
     std::optional<base::uuid> subscription_id{};
     bool has_separate_email = false; // receipts go to `email`, whatever the account's address
     std::string terms_version{};
@@ -106,8 +106,8 @@ struct order_input
     std::optional<provider_kind> payment_method{}; // nothing: the buyer chooses later
     int quantity = 1;                              // items; `expected` is the price of all of them
     std::string tracking_tag{};                    // as site::normalize_source_tag() returns it
-    bool is_offer =
-        false; // a waitlist offer: takes the seats reserved for the waitlist, and stays open even if free
+    // A waitlist offer: takes the seats reserved for the waitlist, and stays open even if free.
+    bool is_offer = false;
     std::optional<std::string> network{}; // as buyer_network() returns it
     // The terms of automatic renewal by `payment_method`, as the buyer has read them; nothing: a single purchase.
     std::optional<std::string> renewal_consent{};
@@ -123,8 +123,8 @@ struct placed_order
 {
     std::optional<order_error> refusal{};
     billing::order order{}; // valid if there is no rejection; a free order is paid at once
-    std::optional<base::uuid>
-        payment_id{}; // set if the order is new and the seller accepts the payment method
+    // Set if the order is new and the seller accepts the payment method.
+    std::optional<base::uuid> payment_id{};
 };
 
 // Locks the buyer, the buyer's orders, the promo codes, then the seller's stocks; settling takes the last three in the

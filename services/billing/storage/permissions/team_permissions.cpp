@@ -221,8 +221,8 @@ void authorize_and_save_product(
     tx.exec(lock_discounts, product.seller_id);
     const auto before = find_product(tx, product.product_id);
     save_product(tx, by, product);
-    const auto now =
-        find_product(tx, product.product_id).value(); // with contents and term as they are stored
+    // With contents and term as they are stored.
+    const auto now = find_product(tx, product.product_id).value();
     const bool grants_more = !before || expands_access(now, *before);
     const bool is_back_on_sale =
         before && before->state != product_state::on_sale && now.state == product_state::on_sale;

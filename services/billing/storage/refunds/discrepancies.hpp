@@ -51,8 +51,8 @@ struct discrepancy
     base::time_point found_at{};
     std::vector<resolution> resolutions; // the resolutions that apply
 };
-std::vector<discrepancy> list_discrepancies(
-    db::transaction& tx, const base::uuid& seller_id); // the oldest first
+// The oldest first.
+std::vector<discrepancy> list_discrepancies(db::transaction& tx, const base::uuid& seller_id);
 
 // Throws `request_error`: not_found (also if it is resolved already), or conflict if the resolution does not apply.
 void resolve_discrepancy(

@@ -56,8 +56,8 @@ struct pending_refund_request
     std::int64_t number = 0;
     std::string reason;
 };
-std::vector<pending_refund_request> pending_refund_requests(
-    db::transaction& tx, const base::uuid& seller_id); // the oldest first
+// The oldest first.
+std::vector<pending_refund_request> pending_refund_requests(db::transaction& tx, const base::uuid& seller_id);
 
 // For a deleted buyer: erases the texts of the requests for these orders.
 void anonymize_refund_requests(db::transaction& tx, const std::vector<base::uuid>& orders);

@@ -35,8 +35,8 @@ struct refund
     bool is_automatic = false; // an automatic refund; `reason` is then a translatable text
     bool is_external = false;  // in the provider's dashboard; `reason` is empty
     std::string reason;
-    std::string
-        detail; // the provider's reason for refusing; manual_refund_detail; or staff's proof of the transfer
+    // The provider's reason for refusing; manual_refund_detail; or staff's proof of the transfer.
+    std::string detail;
     base::time_point decided_at{};
     std::optional<base::time_point> returned_at{};
 };

@@ -26,8 +26,8 @@ struct seller_terms
     std::string offer;      // offer, refunds and privacy: Markdown, or one URL
     std::string refunds;    // may be empty if there is a refund schedule
     std::string privacy;
-    std::vector<std::int64_t>
-        refund_tier_days{}; // the refund schedule: within so many days after payment, ascending,
+    // The refund schedule: within so many days after payment, ascending,.
+    std::vector<std::int64_t> refund_tier_days{};
     std::vector<std::int64_t> refund_tier_percents{}; // this percentage is refunded
 
     // The percentage for a buyer who asks `after` the payment: 0 past the refund schedule; nothing without a refund

@@ -17,8 +17,8 @@ struct new_unlock
 struct unlock_changes
 {
     std::vector<new_unlock> added;
-    std::vector<std::int64_t>
-        sent; // the ids of unsent ones that count from now on, because their video has moved
+    // The ids of unsent ones that count from now on, because their video has moved.
+    std::vector<std::int64_t> sent;
     std::vector<std::int64_t> withdrawn; // the ids of unsent ones that are no longer earned on those terms
 };
 

@@ -29,12 +29,12 @@ wanted_grant_list allowed_users(
 struct key_choice
 {
     bool is_verified = false; // the course of some user has seen the subscription
-    std::set<std::int64_t>
-        owners; // the preferred ones of the users' courses; a live buyer may stay with any of them
-    std::set<std::int64_t>
-        callers; // the owners that may add a buyer: if it is verified, those that have seen it
-    const wanted_grant* added_for =
-        nullptr; // the callers' most urgent grant; a new buyer gets its course and video
+    // The preferred ones of the users' courses; a live buyer may stay with any of them.
+    std::set<std::int64_t> owners;
+    // The owners that may add a buyer: if it is verified, those that have seen it.
+    std::set<std::int64_t> callers;
+    // The callers' most urgent grant; a new buyer gets its course and video.
+    const wanted_grant* added_for = nullptr;
 
     // Only dead keys still need the buyer, and this course has locked the video since. So the buyer is deleted.
     std::optional<std::int64_t> revoked_by_course;

@@ -6,8 +6,8 @@ namespace coursegate::box_office {
 
 std::string extract_ticket_code(std::string_view text)
 {
-    constexpr std::string_view cyrillic =
-        "ЙЦУКЕНГШЩЗФЫІВАПРОЛДЯЧСМИТЬйцукенгшщзфыівапролдячсмить"; // two bytes each
+    // Two bytes each.
+    constexpr std::string_view cyrillic = "ЙЦУКЕНГШЩЗФЫІВАПРОЛДЯЧСМИТЬйцукенгшщзфыівапролдячсмить";
     constexpr std::string_view latin = "QWERTYUIOPASSDFGHJKLZXCVBNM";
     constexpr std::size_t code_length = 127;
     std::string out;

@@ -27,8 +27,8 @@ struct ticket_delivery
     std::int64_t order_number = 0;
     base::money total{};
     bool is_gift = false;
-    bool has_other_account =
-        false; // staff created the recipient for an address that another account had first
+    // Staff created the recipient for an address that another account had first.
+    bool has_other_account = false;
 
     // The guest will sign in to that other account, and needs the ticket there to watch.
     bool needs_claim_link() const

@@ -156,8 +156,8 @@ nlohmann::json attendees_page_data(db::transaction& tx, const context& ctx, cons
             {"awaits_check_in", is_open && !show.is_online && !is_check_in},
             {"may_add_guest", is_open && !show.is_for_course() && may_edit(site::right::free_access)},
             {"is_for_course", show.is_for_course() && show.is_online && !show.capacity}});
-    const texts::localizer at_venue(
-        ctx.pages.translations(), {viewer.language, show.time_zone}); // as on the scanners
+    // As on the scanners.
+    const texts::localizer at_venue(ctx.pages.translations(), {viewer.language, show.time_zone});
     add_attendee_rows(data, tx, at_venue, viewer, show, people, params);
     data["has_people"] = !people.empty() || data["any"] == true;
     if (params.text.empty()) // the buttons would reach more people than a search shows

@@ -225,8 +225,8 @@ async::task<http::response> handle_save_show(
         std::vector<std::size_t> rows;
         auto desired = parse_show_form(form_values, rows);
         desired.details.show_id = show_id;
-        site::require_can_edit(
-            viewer, desired.details.course_id); // nothing is decoded for somebody else's course
+        // Nothing is decoded for somebody else's course.
+        site::require_can_edit(viewer, desired.details.course_id);
         if (const auto file = form.content("poster"); !file.empty())
             desired.poster = co_await site::reencode_image(viewer.user_id, poster_field, std::string(file));
         else if (!form.content("remove_poster").empty())

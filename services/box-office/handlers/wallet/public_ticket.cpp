@@ -28,8 +28,8 @@ struct public_ticket_view
     std::string code; // as it was signed; the URL may spell it otherwise
     std::string school;
     std::string organizer{};
-    std::optional<http::response>
-        error_response{}; // set: the code admits nobody, and the other members are empty
+    // Set: the code admits nobody, and the other members are empty.
+    std::optional<http::response> error_response{};
 };
 
 public_ticket_view rejected_code_view(

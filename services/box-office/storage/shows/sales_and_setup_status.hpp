@@ -27,8 +27,8 @@ struct show_status
     // Of "announcement", "seller", "terms", "payment_method", "link", "stream", "door", "poster". Empty once the show is over or cancelled.
     std::vector<std::string> missing{};
     bool is_free = false; // no ticket type has a price; not part of the API response
-    bool has_stream_ended =
-        false; // of an online show, possibly before its scheduled end; not in the API either
+    // Of an online show, possibly before its scheduled end; not in the API either.
+    bool has_stream_ended = false;
 };
 BOOST_DESCRIBE_STRUCT(show_status, (), (sold, held, waiting, income, missing))
 

@@ -52,8 +52,8 @@ ticket load_own_ticket(db::transaction& tx, const base::uuid& ticket_id, const b
 ticket lock_own_ticket(db::transaction& tx, const base::uuid& ticket_id, const base::uuid& holder_id)
 {
     tx.exec(lock_held_ticket, ticket_id, holder_id);
-    return load_own_ticket(
-        tx, ticket_id, holder_id); // a new statement sees the scan that the lock has waited for
+    // A new statement sees the scan that the lock has waited for.
+    return load_own_ticket(tx, ticket_id, holder_id);
 }
 
 void reassign_user_tickets(db::transaction& tx, const base::uuid& from, const base::uuid& to)

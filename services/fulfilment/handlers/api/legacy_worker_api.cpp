@@ -102,8 +102,8 @@ struct legacy_report
 legacy_report parse_legacy_report(const http::request& request)
 {
     legacy_report out;
-    out.status =
-        site::body_reader(request).choice<legacy_status>("status"); // rejects bad JSON and deep nesting
+    // Rejects bad JSON and deep nesting.
+    out.status = site::body_reader(request).choice<legacy_status>("status");
     auto body = ordered_json::parse(request.body);
     if (const auto& id = body["external_task_id"]; !id.is_null())
         out.external_id = truncate_text(to_single_line(id), max_external_id_length);

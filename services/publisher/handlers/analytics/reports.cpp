@@ -137,8 +137,8 @@ nlohmann::json variant_comparison_data(const site::page_translator& tr, const po
 
 nlohmann::json channel_stats_data(const site::page_translator& tr, const std::vector<post_stats>& posts)
 {
-    std::map<std::pair<std::string, std::optional<base::uuid>>, conversion_stats>
-        sums; // two channels may have one title
+    // Two channels may have one title.
+    std::map<std::pair<std::string, std::optional<base::uuid>>, conversion_stats> sums;
     for (const auto& r : posts)
         for (const auto& l : r.links)
             sums[{link_label(tr, l), l.channel_id}] += l.totals;

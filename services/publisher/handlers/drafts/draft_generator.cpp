@@ -58,8 +58,8 @@ call_result process_model_response(
         validate_generated_text(draft, api_response, facts, out);
     }
     else if (is_answered) {
-        out.tokens =
-            std::max(out.tokens, reserved_tokens_per_call); // the budget then bounds the stored images
+        // The budget then bounds the stored images.
+        out.tokens = std::max(out.tokens, reserved_tokens_per_call);
         if (const auto jpeg = images::reencode_as_jpeg(api_response.content, image_limits))
             out.image = *jpeg;
         else

@@ -36,8 +36,8 @@ struct post_export
     int text_variant_number = 1;
     std::string code;
 };
-std::vector<post_export> list_post_exports(
-    db::transaction& tx, const base::uuid& post_id); // the newest first
+// The newest first.
+std::vector<post_export> list_post_exports(db::transaction& tx, const base::uuid& post_id);
 
 // Gives a text its own link for `platform`. False if it has one.
 bool add_post_export(

@@ -17,8 +17,8 @@
 
 namespace coursegate::publisher {
 
-inline constexpr std::int64_t reserved_tokens_per_call =
-    5'000;                                   // reserved until the provider names the real number
+// Reserved until the provider names the real number.
+inline constexpr std::int64_t reserved_tokens_per_call = 5'000;
 inline constexpr int max_pending_drafts = 4; // of one author
 
 // Column: posts.drafts.kind. API: Draft.kind.
@@ -75,8 +75,8 @@ BOOST_DESCRIBE_STRUCT(draft, (), (draft_id, kind, prompt, state, text, failure, 
 draft enqueue_draft(db::transaction& tx, const site::visitor& viewer, const site::actor& by, const post& post,
     draft_kind kind, const std::string& prompt, std::int64_t tokens_a_day);
 
-std::vector<draft> list_drafts(
-    db::transaction& tx, const base::uuid& post_id); // the latest ten, the newest first
+// The latest ten, the newest first.
+std::vector<draft> list_drafts(db::transaction& tx, const base::uuid& post_id);
 // Both throw `request_error` (not_found).
 draft load_draft(db::transaction& tx, const base::uuid& post_id, const base::uuid& draft_id);
 std::string load_draft_image(db::transaction& tx, const base::uuid& post_id, const base::uuid& draft_id);

@@ -17,9 +17,9 @@ inline constexpr std::size_t max_answer_length = 500; // characters
 // A student's answer. An empty answer clears the previous one.
 struct student_answer
 {
-    std::vector<std::int64_t>
-        selected_options{}; // one, several: indexes of the options as they were drawn, ascending
-    std::string text{};     // text, number
+    // One, several: indexes of the options as they were drawn, ascending.
+    std::vector<std::int64_t> selected_options{};
+    std::string text{}; // text, number
 
     bool empty() const { return selected_options.empty() && text.empty(); }
     bool operator==(const student_answer&) const = default;

@@ -42,8 +42,8 @@ struct certificate_document
     std::string signer;
     std::string signer_role;
     std::optional<std::string> signature{}; // the key of a row in rewards.signature_pictures
-    std::string time_zone =
-        "UTC"; // the holder's at the first issue; it decides the day of `date` for every reader
+    // The holder's at the first issue; it decides the day of `date` for every reader.
+    std::string time_zone = "UTC";
 };
 
 } // namespace coursegate::rewards

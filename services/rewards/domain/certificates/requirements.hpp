@@ -72,8 +72,8 @@ struct issuance_forecast
     int without_name = 0;
     int already_issued = 0;   // have this template's certificate
     std::string longest_name; // among all students of the courses; empty: nobody has a name
-    std::vector<std::int64_t>
-        unfinishable_courses{}; // the template's courses that have no lesson with graded steps
+    // The template's courses that have no lesson with graded steps.
+    std::vector<std::int64_t> unfinishable_courses{};
 };
 
 // Makes `name` the forecast's longest name if it is longer, and is valid for a certificate.

@@ -74,8 +74,8 @@ bool lists_statements(std::string_view text, option_order order)
 // they need a telling word.
 bool cites_labels(const question& question, std::size_t index, option_order order, bool is_own_order)
 {
-    const auto words =
-        spaced_words(split(question.options[index].text, "\n")[0]); // further lines are mostly code
+    // Further lines are mostly code.
+    const auto words = spaced_words(split(question.options[index].text, "\n")[0]);
     const bool is_short = std::ranges::count(words, ' ') <= 5;
     const bool has_reference_word =
         mentions_options(words) ||

@@ -19,8 +19,8 @@ struct question_statistics
 {
     int asked_count = 0;
     int right = 0; // a skipped question counts as incorrect
-    std::optional<double>
-        correlation{}; // between a correct answer here and the share of other correct answers
+    // Between a correct answer here and the share of other correct answers.
+    std::optional<double> correlation{};
     // By an option's text, how many chose it. For typed answers, how many gave each frequent wrong one.
     std::map<std::string, int> answer_counts{};
 };

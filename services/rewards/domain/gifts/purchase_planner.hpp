@@ -27,8 +27,8 @@ struct occasion
     std::string name{};                  // the student's, or the new gift's emoji
     std::vector<std::int64_t> courses{};
     bool has_started_bot = true; // the student has started the bot
-    std::vector<std::string>
-        closed_recipients{}; // recipients that get nothing more for it: channels, and "" for the student
+    // Recipients that get nothing more for it: channels, and "" for the student.
+    std::vector<std::string> closed_recipients{};
     std::optional<base::time_point> failed_at{}; // the last purchase that failed
     std::optional<gift> approved_gift{}; // the author has agreed to this gift at this price, and no other
 

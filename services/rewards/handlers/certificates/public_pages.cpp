@@ -56,8 +56,8 @@ async::task<http::response> erased_certificate_response(
 nlohmann::json certificate_details_data(
     const context& ctx, const certificate_document& document, const site::page_translator& tr)
 {
-    const texts::localizer holder_localizer(
-        ctx.pages.translations(), {tr.language(), document.time_zone}); // the day that the document has
+    // The day that the document has.
+    const texts::localizer holder_localizer(ctx.pages.translations(), {tr.language(), document.time_zone});
     nlohmann::json out{{"holder", document.name}, {"document_language", document.language},
         {"document_text", document.text}, {"document_title", document.title},
         {"document_school", document.school}, {"date", holder_localizer.format_day(document.date)},

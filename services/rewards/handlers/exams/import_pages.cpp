@@ -113,8 +113,8 @@ async::task<http::response> handle_paste_questions(
                     return;
                 data["added"] = ctx.pages.text(
                     viewer.language, msg("{n} question added."), msg("{n} questions added."), added);
-                parsed = parse_questions(text, true_false)
-                             .value.value_or(parsed_questions()); // for the lines of the shorter text
+                // For the lines of the shorter text.
+                parsed = parse_questions(text, true_false).value.value_or(parsed_questions());
             }
             mark_duplicates(parsed.drafts, list_questions(tx, id));
             data["pasted"] = text;

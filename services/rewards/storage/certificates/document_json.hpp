@@ -9,7 +9,7 @@
 namespace coursegate::rewards {
 
 std::string serialize_document(const certificate_document& document);
-certificate_document deserialize_document(
-    std::string_view json); // throws if serialize_document() did not write it
+// Throws if serialize_document() did not write it.
+certificate_document deserialize_document(std::string_view json);
 
 } // namespace coursegate::rewards

@@ -22,8 +22,8 @@ namespace coursegate::rewards {
 inline constexpr std::string_view issuer_path = "/certificates/issuer";
 inline constexpr std::string_view revocations_path = "/certificates/revocations";
 inline constexpr std::string_view key_path_prefix = "/certificates/keys/"; // and the number
-inline constexpr std::string_view achievement_path_prefix =
-    "/certificates/achievements/"; // and the template's id
+// And the template's id.
+inline constexpr std::string_view achievement_path_prefix = "/certificates/achievements/";
 inline constexpr std::string_view credential_id_prefix = "urn:uuid:";
 
 struct issuer_profile

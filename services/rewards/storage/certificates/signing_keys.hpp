@@ -35,8 +35,8 @@ struct public_key
 };
 
 std::vector<public_key> list_public_keys(db::transaction& tx); // the newest first
-std::optional<public_key> find_public_key(
-    db::transaction& tx, std::string_view number); // as in the key's URL
+// As in the key's URL.
+std::optional<public_key> find_public_key(db::transaction& tx, std::string_view number);
 
 // Makes the key that signs from now on, and writes the audit log. `are_others_compromised`: all older keys count as stolen,
 // since one secret opens them all, and every certificate becomes due to be re-signed.

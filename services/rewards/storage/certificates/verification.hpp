@@ -26,8 +26,8 @@ struct verification
 {
     authenticity verdict = authenticity::forged;
     // The next two are nullopt for `forged` and `erased`.
-    std::optional<certificate_document>
-        signed_document{};              // what the pasted version says, which its reader knows already
+    // What the pasted version says, which its reader knows already.
+    std::optional<certificate_document> signed_document{};
     std::optional<certificate> found{}; // as it is now; show its `newest` only where the page may be read
 };
 

@@ -61,8 +61,8 @@ struct importable_steps
 {
     step_import_state state = step_import_state::not_requested;
     std::optional<base::time_point> read_at{};
-    std::vector<question_draft>
-        drafts{}; // in the course's order, compared with the exam; only in the state `read`
+    // In the course's order, compared with the exam; only in the state `read`.
+    std::vector<question_draft> drafts{};
     std::vector<step_location> locations{}; // of each draft
 };
 

@@ -51,8 +51,8 @@ struct student_rank
     int month_points = 0; // months begin at midnight UTC
     bool is_hidden = false;
     std::optional<std::int64_t> rank{}; // nullopt: hidden, or without points this month
-    std::vector<leaderboard_row>
-        nearby_ranks{};                // the student, five before and five behind; empty without a rank
+    // The student, five before and five behind; empty without a rank.
+    std::vector<leaderboard_row> nearby_ranks{};
     std::vector<std::string> medals{}; // the titles of the finished modules
 };
 BOOST_DESCRIBE_STRUCT(

@@ -94,8 +94,8 @@ public:
         std::string client_id, client_secret;
         std::string project_key; // empty: the sample's project; a new key makes a new project
         bool same_lessons = false;
-        std::int64_t copy_of =
-            0; // the course whose lessons, owner and project it gets; 0: the sample, with a new owner
+        // The course whose lessons, owner and project it gets; 0: the sample, with a new owner.
+        std::int64_t copy_of = 0;
     };
     base::result<classroom*> add_course(const course_request& request); // taken (course or client id)
 

@@ -130,8 +130,8 @@ public:
     // nullopt leaves a property as it is. Errors: unknown_step.
     base::result<void> configure_step(
         std::int64_t step_id, std::optional<bool> review, std::optional<int> max_submissions);
-    base::result<void> schedule_section(
-        std::int64_t section_id, const section_dates& dates); // unknown_section
+    // unknown_section
+    base::result<void> schedule_section(std::int64_t section_id, const section_dates& dates);
 
     // Steps that only students' rows still list.
     struct leftover

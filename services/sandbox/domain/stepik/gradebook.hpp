@@ -36,8 +36,8 @@ struct pass_record
     std::int64_t lesson = 0;
     base::time_point passed_at{};
     base::time_point visible_at{}; // passed_at + staleness
-    std::optional<base::time_point>
-        served_at{}; // when the first grades response that showed the pass was sent
+    // When the first grades response that showed the pass was sent.
+    std::optional<base::time_point> served_at{};
 };
 
 struct submission
@@ -92,9 +92,9 @@ public:
         std::optional<bool> is_teacher;
         std::optional<bool> on_pages;
     };
-    base::result<void> update_enrollment(
-        std::int64_t user, const row_change& change, base::time_point now); // unknown_student
-    std::size_t enrolled_count() const;                                     // rows, teachers' included
+    // unknown_student
+    base::result<void> update_enrollment(std::int64_t user, const row_change& change, base::time_point now);
+    std::size_t enrolled_count() const; // rows, teachers' included
 
     const std::vector<enrollment>& enrollments() const { return enrollments_; }
     const enrollment* find_enrollment(std::int64_t user) const; // also finds students who have left
@@ -173,8 +173,8 @@ private:
     std::vector<int> passed_by_; // per slot
     std::uint64_t changes_ = 0;
 
-    mutable std::string
-        selected_for_; // cache key of selected_ (filter and order); the pages of one sweep share it
+    // Cache key of selected_ (filter and order); the pages of one sweep share it.
+    mutable std::string selected_for_;
     mutable std::uint64_t selected_at_ = 0;
     mutable std::vector<std::size_t> selected_;
 };

@@ -128,17 +128,17 @@ public:
 
     // Changes caused by the buyer or by time. False: the session is not open, and nothing changes.
     bool pay_session(session& session);
-    bool decline_card(session& session,
-        std::string code); // the session stays open for another card, and no webhook is sent
+    // The session stays open for another card, and no webhook is sent.
+    bool decline_card(session& session, std::string code);
     bool expire_session(session& session);
     void expire_session(); // all sessions whose time is over
-    void settle_refund(
-        reversal& refund, std::string failed_for); // a pending refund; empty `failed_for`: success
+    // A pending refund; empty `failed_for`: success.
+    void settle_refund(reversal& refund, std::string failed_for);
     // Opens a dispute over the whole payment, or closes the open dispute as won or lost.
     reversal& open_or_close_dispute(session& session, reversal_status status);
 
-    const cached_response* find_cached_response(
-        const std::string& account, const std::string& key) const; // of 24 hours
+    // Of 24 hours.
+    const cached_response* find_cached_response(const std::string& account, const std::string& key) const;
     void cache_response(const std::string& account, const std::string& key, cached_response response);
 
     // Called with "checkout.session.completed" and so on; with a reversal if the event is about that.

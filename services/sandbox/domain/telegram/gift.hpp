@@ -20,8 +20,8 @@ struct gift
     std::int64_t total = 0, remaining = 0; // total 0: unlimited
     std::int64_t per_user_limit = 0;       // for one buyer; 0: no limit
     std::string hidden_as{}; // "auction", "premium", "locked", "withdrawn": no bot sees or buys it
-    std::optional<std::int64_t>
-        stars_at_purchase{};                       // the price changes between the list and the next purchase
+    // The price changes between the list and the next purchase.
+    std::optional<std::int64_t> stars_at_purchase{};
     std::map<std::int64_t, std::int64_t> bought{}; // by bot
 
     // A hostile sticker: these replace the drawn .tgs and the path that getFile names for it.

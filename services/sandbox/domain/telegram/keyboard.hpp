@@ -10,8 +10,8 @@ namespace coursegate::sandbox::telegram {
 struct inline_button
 {
     std::string text;
-    std::string
-        action; // "callback_data", "url", "login_url", "web_app", "copy_text", "pay": the Bot API's names
+    // "callback_data", "url", "login_url", "web_app", "copy_text", "pay": the Bot API's names
+    std::string action;
     std::string value;
     std::string style; // "danger", "success", "primary" or none
     bool operator==(const inline_button&) const = default;

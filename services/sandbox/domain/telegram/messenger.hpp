@@ -176,8 +176,8 @@ public:
     chat* find_group(std::int64_t id);
     chat* find_group(const std::string& name);       // "@name", or the id
     chat* find_chat_by_link(const std::string& url); // an invite link, or https://t.me/<name>
-    member member_of(
-        const chat& chat, std::int64_t user_id) const; // `left` for non-members and after a ban's end
+    // `left` for non-members and after a ban's end
+    member member_of(const chat& chat, std::int64_t user_id) const;
     const std::map<std::int64_t, chat>& groups() const { return groups_; }
 
     // --- User actions ---
@@ -235,8 +235,8 @@ public:
     void profile_changed(bot& bot);
 
     // Stars: messenger_for_stars.cpp
-    std::shared_ptr<const telegram::invoice> store_invoice(
-        bot& bot, telegram::invoice invoice); // assigns its link
+    // Assigns its link.
+    std::shared_ptr<const telegram::invoice> store_invoice(bot& bot, telegram::invoice invoice);
     void answer_checkout(bot& bot, const std::string& id, bool is_approved, std::string error);
     void refund_stars(bot& bot, std::int64_t person, const std::string& charge);
     void cancel_subscription(bot& bot, std::int64_t person, const std::string& first_charge);
@@ -245,8 +245,8 @@ public:
     void renew_subscriptions(const std::vector<std::int64_t>& without_stars);
 
     // Gifts: messenger_for_gifts.cpp
-    void send_gift(
-        bot& bot, const std::string& gift_id, bought_gift order); // fills in the gift and the transaction
+    // Fills in the gift and the transaction.
+    void send_gift(bot& bot, const std::string& gift_id, bought_gift order);
     std::vector<gift> gifts;
 
     std::shared_ptr<const telegram::file> store_file(telegram::file upload); // assigns its ids

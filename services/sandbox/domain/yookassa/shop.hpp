@@ -128,12 +128,12 @@ public:
     // Changes caused by the buyer or by time. False: the payment has already ended, and nothing changes.
     bool pay(payment& payment);
     bool decline_payment(payment& payment, std::string by, std::string reason);
-    void settle_refund(
-        refund& refund, std::string refused_for); // a pending refund; empty `refused_for`: success
-    void expire_overdue_payments();               // cancels payments that were not paid or captured in time
+    // A pending refund; empty `refused_for`: success.
+    void settle_refund(refund& refund, std::string refused_for);
+    void expire_overdue_payments(); // cancels payments that were not paid or captured in time
 
-    cached_response* find_cached_response(
-        const std::string& shop, const std::string& key); // of the last 24 hours
+    // Of the last 24 hours.
+    cached_response* find_cached_response(const std::string& shop, const std::string& key);
     void cache_response(const std::string& shop, const std::string& key, cached_response response);
 
     // Called with "payment.succeeded" and so on, and the object's id.

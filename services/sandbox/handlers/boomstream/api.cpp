@@ -266,8 +266,8 @@ struct boomstream_api::impl
 
     json update_subscription(project& project, const parameters& input, response_info&)
     {
-        subscription subscription =
-            require_subscription(project, input); // add_subscription keeps the existing buyers
+        // add_subscription keeps the existing buyers
+        subscription subscription = require_subscription(project, input);
         apply_subscription_params(subscription, input);
         project.add_subscription(std::move(subscription));
         return json{{"Message", "Subscription updated"}};
@@ -416,8 +416,8 @@ struct boomstream_api::impl
 
     world& state;
     int rotation = 0;
-    std::map<std::string, std::pair<std::string, std::string>>
-        uploads; // code -> the project's key, the title
+    // Code -> the project's key, the title.
+    std::map<std::string, std::pair<std::string, std::string>> uploads;
 };
 
 boomstream_api::boomstream_api(world& state) : impl_(std::make_unique<impl>(state)) {}

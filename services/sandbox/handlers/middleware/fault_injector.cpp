@@ -288,8 +288,8 @@ async::task<http::response> fault_injector::handle_async(
                            : 0; // Telegram has its own limits; the others have none
     const bool within_limit = state.calls.try_begin_call(service, entry.at, limit);
 
-    fault_plan::decision
-        decided; // stays empty above the limit, so that a counted fault waits for the next call
+    // Stays empty above the limit, so that a counted fault waits for the next call.
+    fault_plan::decision decided;
     if (within_limit)
         decided = state.faults.pick_fault(service,
             service == target::telegram ? method_path(request.path) : request.path,

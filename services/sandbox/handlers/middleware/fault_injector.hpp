@@ -22,8 +22,8 @@ struct response_info
     bool failed = false;         // Boomstream: Status Failed
     gradebook* grades = nullptr; // the gradebook that `served` refers to
     std::vector<std::size_t> served;
-    std::optional<base::time_point>
-        done_at; // set by the fault injector: the handler defers the effect until then
+    // Set by the fault injector: the handler defers the effect until then.
+    std::optional<base::time_point> done_at;
 };
 
 // Lives on one executor. stop() ends all waiting calls, which then close their connection without a response.

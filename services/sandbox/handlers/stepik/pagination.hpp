@@ -19,8 +19,8 @@ struct requested_page
     int page = 1;
     int size = 20;
 };
-std::optional<requested_page> parse_page_params(
-    const http::request& request, const settings& options); // nullopt: "Invalid page."
+// Nullopt: "Invalid page.".
+std::optional<requested_page> parse_page_params(const http::request& request, const settings& options);
 
 // The beginning of a list; the caller ends it with "]}".
 std::string list_json_prefix(const std::string& name, int page, bool has_next, bool has_previous);

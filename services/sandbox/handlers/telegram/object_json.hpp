@@ -18,8 +18,8 @@ public:
     json user_json(std::int64_t id) const;
     json chat_json(std::int64_t id) const;
     json member_json(std::int64_t in_chat, std::int64_t user_id, const telegram::member& member) const;
-    json invite_link_json(
-        const telegram::invite_link& link, std::int64_t viewer) const; // whole for its creator only
+    // Whole for its creator only.
+    json invite_link_json(const telegram::invite_link& link, std::int64_t viewer) const;
     json message_json(
         const telegram::message& message, const telegram::bot& for_bot, bool with_reply = true) const;
     json update_json(const telegram::update& update, const telegram::bot& for_bot) const;

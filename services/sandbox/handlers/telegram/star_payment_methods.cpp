@@ -51,8 +51,8 @@ std::shared_ptr<const telegram::invoice> read_invoice(world& state, bot& caller,
 
 json create_invoice_link(world& state, bot& caller, const arguments& input)
 {
-    return input.server_url() + "/$" +
-           read_invoice(state, caller, input)->slug; // the real link is https://t.me/$…
+    // The real link is https://t.me/$…
+    return input.server_url() + "/$" + read_invoice(state, caller, input)->slug;
 }
 
 json send_invoice(world& state, bot& caller, const arguments& input)

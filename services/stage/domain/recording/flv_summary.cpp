@@ -64,8 +64,8 @@ struct codec_configuration
 
 flv_summary summarize_flv(std::istream& flv, time_span part)
 {
-    const double begins =
-        part.begins == 0 ? 0 : part.begins + 1; // ffmpeg may count from a slightly later frame
+    // Ffmpeg may count from a slightly later frame.
+    const double begins = part.begins == 0 ? 0 : part.begins + 1;
     codec_configuration video;
     codec_configuration audio;
     std::optional<double> start;

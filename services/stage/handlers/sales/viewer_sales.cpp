@@ -95,8 +95,8 @@ async::task<http::response> handle_tip_form(const context& ctx, http::request& r
             if (std::ranges::count(item.currencies, currency) == 0)
                 throw site::validation_error(
                     "currency", texts::msg("The seller does not accept this payment method."));
-            site::parse_money_input(
-                amount, base::parse_currency(currency).value(), "amount"); // billing knows the limits
+            // Billing knows the limits.
+            site::parse_money_input(amount, base::parse_currency(currency).value(), "amount");
             next_url = "/shop/" + base::to_string(item.product_id) + "?from=live-" +
                        std::to_string(stream.number) + "&amount=" + base::percent_encode(amount) +
                        "&currency=" + currency;

@@ -84,8 +84,8 @@ async::task<http::response> handle_publish_start(
     count_publish_request(is_admitted);
     if (!is_admitted)
         co_return http::response::text(403, "");
-    co_await origin->disconnect_publisher(
-        base::to_string(call->show_id), std::nullopt); // an earlier connection may hang
+    // An earlier connection may hang.
+    co_await origin->disconnect_publisher(base::to_string(call->show_id), std::nullopt);
     co_return http::response::text(200, "");
 }
 

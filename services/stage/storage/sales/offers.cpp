@@ -93,8 +93,8 @@ void show_offer(db::transaction& tx, const site::visitor& viewer, const site::ac
     std::optional<std::string> code, requested_by;
     if (discount.percent) {
         code_id = base::new_uuid();
-        code =
-            "LIVE-" + base::to_string(*code_id).substr(28); // the random end; billing writes it in capitals
+        // The random end; billing writes it in capitals.
+        code = "LIVE-" + base::to_string(*code_id).substr(28);
         requested_by = by.name();
         outbox::add(tx, "stage", events::listings_changed{stream.course_id});
     }

@@ -66,7 +66,7 @@ struct stream_order
 };
 BOOST_DESCRIBE_STRUCT(stream_order, (), (order_id, title, paid_at, currency, amount, refunded, is_tip))
 
-std::vector<stream_order> list_stream_orders(
-    db::transaction& tx, const base::uuid& show_id); // the newest first
+// The newest first.
+std::vector<stream_order> list_stream_orders(db::transaction& tx, const base::uuid& show_id);
 
 } // namespace coursegate::stage

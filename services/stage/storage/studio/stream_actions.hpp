@@ -15,10 +15,10 @@
 
 namespace coursegate::stage {
 
-bool may_end_stream(
-    const stream& stream, base::time_point now); // the stream has begun, or its start has passed
-bool may_reopen_stream(
-    const stream& stream, base::time_point now); // it is over, not cancelled, and within stream::grace_period
+// The stream has begun, or its start has passed.
+bool may_end_stream(const stream& stream, base::time_point now);
+// It is over, not cancelled, and within stream::grace_period.
+bool may_reopen_stream(const stream& stream, base::time_point now);
 
 // The actions. `stream` is locked (lock_stream_for_staff). Each writes an audit row, and throws `request_error` (conflict,
 // "stream_state") if the state does not allow the action. An action whose result holds already does nothing.

@@ -206,8 +206,8 @@ async::task<http::response> put_automated_message_route(
     const auto by = viewer.as_actor(request);
     co_return co_await site::idempotent_write(
         ctx.bot_ctx.db, *ctx.bot_ctx.keys, request, by, [&](db::transaction& tx) {
-            resolve_broadcast_target(
-                tx, viewer, {{}, automated.course_id}); // checks the permission and the course
+            // Checks the permission and the course.
+            resolve_broadcast_target(tx, viewer, {{}, automated.course_id});
             set_automated_message(tx, ctx.bot_ctx, by, automated, content);
             return site::json_response(
                 200, automated_message_json(

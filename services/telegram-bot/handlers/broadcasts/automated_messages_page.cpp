@@ -104,8 +104,8 @@ async::task<http::response> handle_automation_form(
     const auto by = viewer.as_actor(request);
     sent.error =
         co_await site::catch_form_error(ctx.pages, viewer, ctx.bot_ctx.db.transact([&](db::transaction& tx) {
-            resolve_broadcast_target(
-                tx, viewer, {{}, automated.course_id}); // checks the permission and the course
+            // Checks the permission and the course.
+            resolve_broadcast_target(tx, viewer, {{}, automated.course_id});
             set_automated_message(
                 tx, ctx.bot_ctx, by, automated, validate_content({sent.values.subject, sent.values.text}));
         }));

@@ -119,8 +119,8 @@ struct broadcaster::impl
         out.ready = queue.ready +
                     enqueue_batch(tx, ctx, *broadcast,
                         assign_recipient_transports(tx, *broadcast, queue.blocked, by, settled_as::gone));
-        out.settled = broadcast->sent_count + broadcast->bot_blocked_count +
-                      broadcast->failed_count; // skipped recipients do not count toward the rate
+        // Skipped recipients do not count toward the rate.
+        out.settled = broadcast->sent_count + broadcast->bot_blocked_count + broadcast->failed_count;
         std::vector<std::int64_t> next;
         if (broadcast->state == broadcast_state::sending)
             for (auto capacity = pace.next_batch_size(steady::now(), out.settled, out.ready);

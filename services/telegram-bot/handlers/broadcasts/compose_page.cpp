@@ -125,8 +125,8 @@ nlohmann::json compose_form_data(db::transaction& tx, const site_context& ctx, c
                 ? tr.plural(
                       texts::msg("Send to {n} recipient"), texts::msg("Send to {n} recipients"), reachable)
                 : tr.plural(texts::msg("Send to {n} student"), texts::msg("Send to {n} students"), reachable);
-    const bool has_schedule =
-        !broadcast.text.empty() || !submitted.time_zone.empty(); // a rejected form keeps its time
+    // A rejected form keeps its time.
+    const bool has_schedule = !broadcast.text.empty() || !submitted.time_zone.empty();
     data["has_schedule"] = has_schedule;
     if (submitted.time_zone.empty())
         submitted.time_zone = viewer.time_zone;

@@ -5,9 +5,9 @@
 
 namespace coursegate::telegram_bot {
 
-async::task<response> handle_broadcast_button(
-    bot_context& ctx, const update_context& update); // /broadcast, buttons "cast_…"
-async::task<response> handle_broadcast_text(
-    bot_context& ctx, const update_context& update); // prompts "cast.…"
+// /broadcast, buttons "cast_…"
+async::task<response> handle_broadcast_button(bot_context& ctx, const update_context& update);
+// Prompts "cast.…".
+async::task<response> handle_broadcast_text(bot_context& ctx, const update_context& update);
 
 } // namespace coursegate::telegram_bot

@@ -88,8 +88,8 @@ async::health poller::check() const
     async::health out;
     const auto max_delay = settings_.timeout + 3 * poll_grace_period;
     for (const auto& state : bots_) {
-        const auto silence =
-            state->lease ? time_since_last_poll(*state) : std::chrono::seconds(0); // 0 unless we lead
+        // 0 unless we lead
+        const auto silence = state->lease ? time_since_last_poll(*state) : std::chrono::seconds(0);
         state->poll_age.set(static_cast<double>(silence.count()));
         if (silence > max_delay) {
             out.ok = false;
@@ -202,8 +202,8 @@ async::task<milliseconds> poller::poll_once(bot_state& state)
     intake_.answer_urgent_queries(state.bot, updates);
     const bool holds_lease = co_await store_update_batch(state, std::move(updates));
     state.pause.reset();
-    co_return holds_lease ? milliseconds(0)
-                          : settings_.lease; // not ours: run_leader_election() stops this loop
+    // Not ours: run_leader_election() stops this loop.
+    co_return holds_lease ? milliseconds(0) : settings_.lease;
 }
 
 async::task<bool> poller::store_update_batch(bot_state& state, std::vector<received_update> updates)

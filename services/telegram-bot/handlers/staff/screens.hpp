@@ -19,10 +19,10 @@
 namespace coursegate::telegram_bot {
 
 // menu.cpp: which button leads to which screen; the first is today
-async::task<response> handle_staff_menu(
-    bot_context& ctx, const update_context& update); // /admin, buttons "staff_…"
-async::task<response> show_stats(
-    bot_context& ctx, const update_context& update); // /stats: today, and the way to Analytics
+// /admin, buttons "staff_…"
+async::task<response> handle_staff_menu(bot_context& ctx, const update_context& update);
+// /stats: today, and the way to Analytics
+async::task<response> show_stats(bot_context& ctx, const update_context& update);
 async::task<response> handle_staff_input(bot_context& ctx, const update_context& update); // prompts "staff.…"
 async::task<response> show_today_summary(
     bot_context& ctx, const update_context& update, const callback_args& args);
@@ -38,8 +38,8 @@ async::task<response> prompt_redrive_reason(
 // student_lookup.cpp: find a student, and see why a lesson is locked or unlocked
 async::task<response> prompt_student_search(
     bot_context& ctx, const update_context& update, const callback_args& args);
-async::task<response> show_found_students(
-    bot_context& ctx, const update_context& update); // handles the search text
+// Handles the search text.
+async::task<response> show_found_students(bot_context& ctx, const update_context& update);
 async::task<response> show_student(bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> show_lessons(bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> show_access_details(
@@ -50,16 +50,16 @@ async::task<response> prompt_unlock_reason(
     bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> prompt_lock_reason(
     bot_context& ctx, const update_context& update, const callback_args& args);
-async::task<response> submit_staff_request(
-    bot_context& ctx, const update_context& update); // handles the reason
+// Handles the reason.
+async::task<response> submit_staff_request(bot_context& ctx, const update_context& update);
 async::task<response> use_default_student_text(
     bot_context& ctx, const update_context& update, const callback_args& args);
 async::task<response> show_request_status(
     bot_context& ctx, const update_context& update, const callback_args& args);
 
 // support_replies.cpp: the reply to a student's question
-async::task<response> begin_support_reply(
-    bot_context& ctx, const update_context& update); // button "reply_<question>"
+// Button "reply_<question>".
+async::task<response> begin_support_reply(bot_context& ctx, const update_context& update);
 async::task<response> send_support_reply(bot_context& ctx, const update_context& update); // prompts "reply.…"
 
 // --- Helpers ---

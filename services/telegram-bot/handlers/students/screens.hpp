@@ -11,8 +11,8 @@ namespace coursegate::telegram_bot {
 // site)
 async::task<response> handle_start(bot_context& ctx, const update_context& update);
 async::task<response> show_help(bot_context& ctx, const update_context& update);
-async::task<response> handle_non_text_message(
-    bot_context& ctx, const update_context& update); // to a photo, a voice message, …
+// To a photo, a voice message, …
+async::task<response> handle_non_text_message(bot_context& ctx, const update_context& update);
 
 // tabs.cpp: commands and buttons that are named after the tabs; Home is show_courses()
 async::task<response> show_library(bot_context& ctx, const update_context& update);
@@ -24,50 +24,50 @@ async::task<void> add_help_buttons(bot_context& ctx, const update_context& updat
 async::task<response> show_faq_entry(bot_context& ctx, const update_context& update); // button "faq_<entry>"
 // buttons "ask", "ask_<course>", "ask_school", "ask_more_<question>"
 async::task<response> prompt_support_question(bot_context& ctx, const update_context& update);
-async::task<response> send_support_question(
-    bot_context& ctx, const update_context& update); // prompts "ask.…"
+// Prompts "ask.…".
+async::task<response> send_support_question(bot_context& ctx, const update_context& update);
 
 // menu.cpp: courses → modules → lessons, in one message that changes
 async::task<response> show_courses(bot_context& ctx, const update_context& update); // button "courses"
 async::task<response> show_modules(bot_context& ctx, const update_context& update); // button "back_<course>"
-async::task<response> show_module(
-    bot_context& ctx, const update_context& update); // button "sec_<course>_<module>_<page>"
-async::task<response> show_lesson(
-    bot_context& ctx, const update_context& update); // lesson_card.cpp: "lesson_<course>_<lesson>"
+// Button "sec_<course>_<module>_<page>".
+async::task<response> show_module(bot_context& ctx, const update_context& update);
+// lesson_card.cpp: "lesson_<course>_<lesson>"
+async::task<response> show_lesson(bot_context& ctx, const update_context& update);
 
 // lesson_lists.cpp
-async::task<response> search_lessons(
-    bot_context& ctx, const update_context& update); // any text; else the help
-async::task<response> show_my_videos(
-    bot_context& ctx, const update_context& update); // what is unlocked; also button "my_<page>"
-async::task<response> show_locked_lessons(
-    bot_context& ctx, const update_context& update); // what is locked, and what to do
+// Any text; else the help.
+async::task<response> search_lessons(bot_context& ctx, const update_context& update);
+// What is unlocked; also button "my_<page>".
+async::task<response> show_my_videos(bot_context& ctx, const update_context& update);
+// What is locked, and what to do.
+async::task<response> show_locked_lessons(bot_context& ctx, const update_context& update);
 async::task<response> show_next_lesson(bot_context& ctx, const update_context& update);
 
 // progress_refresh.cpp: "Refresh progress"; the message changes when the response comes
-async::task<response> refresh_progress(
-    bot_context& ctx, const update_context& update); // also button "check_<course>_<lesson>"
+// Also button "check_<course>_<lesson>".
+async::task<response> refresh_progress(bot_context& ctx, const update_context& update);
 
 // settings.cpp
-async::task<response> choose_language(
-    bot_context& ctx, const update_context& update); // also button "lang_<language>"
-async::task<response> configure_notifications(
-    bot_context& ctx, const update_context& update); // also buttons "notify_…"
-async::task<response> send_sign_in_link(
-    bot_context& ctx, const update_context& update); // a link that signs in once
-async::task<response> disable_notifications(
-    bot_context& ctx, const update_context& update); // no more notifications here; also button "stop_…"
+// Also button "lang_<language>".
+async::task<response> choose_language(bot_context& ctx, const update_context& update);
+// Also buttons "notify_…".
+async::task<response> configure_notifications(bot_context& ctx, const update_context& update);
+// A link that signs in once.
+async::task<response> send_sign_in_link(bot_context& ctx, const update_context& update);
+// No more notifications here; also button "stop_…".
+async::task<response> disable_notifications(bot_context& ctx, const update_context& update);
 
 // account_linking.cpp: links a Telegram account to an account here
-async::task<response> show_link_options(
-    bot_context& ctx, const update_context& update); // to an unlinked user; also buttons "link_…"
+// To an unlinked user; also buttons "link_…".
+async::task<response> show_link_options(bot_context& ctx, const update_context& update);
 async::task<response> link_by_token(bot_context& ctx, const update_context& update); // "/start link_<token>"
-async::task<response> link_by_phone(
-    bot_context& ctx, const update_context& update); // somebody shared their own number
-async::task<response> handle_linking_input(
-    bot_context& ctx, const update_context& update); // prompts "link.…"
-response private_chat_only_reply(
-    const update_context& update); // to a group: proofs and orders belong in a private chat
+// Somebody shared their own number.
+async::task<response> link_by_phone(bot_context& ctx, const update_context& update);
+// Prompts "link.…".
+async::task<response> handle_linking_input(bot_context& ctx, const update_context& update);
+// To a group: proofs and orders belong in a private chat.
+response private_chat_only_reply(const update_context& update);
 
 // support.cpp: keeps the text that was just written, and adds a button that sends it to support. That prompt waits for no
 // further text.

@@ -19,8 +19,8 @@ struct visible_courses
     bool is_own = false;                           // with the student's progress; false: the public view
     bool must_connect = false; // one of the bot's courses needs a Stepik connection, which the person lacks
     courses::trail_student student{}; // also if `view` is the public one
-    std::optional<courses::access_explanation>
-        no_courses_explanation{}; // for an account that has none of the bot's courses
+    // For an account that has none of the bot's courses.
+    std::optional<courses::access_explanation> no_courses_explanation{};
 
     std::vector<const courses::student_course*> courses_of(const bot& app) const; // they point into `view`
     // nullptr if there is no such course, or the bot does not serve it.

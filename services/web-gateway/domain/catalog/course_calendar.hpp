@@ -27,8 +27,8 @@ struct calendar_change
 {
     rule_scope scope{};
     std::int64_t scope_id = 0;
-    std::optional<base::time_point>
-        not_before{};                // empty: removes the scope's date, or all dates of the course
+    // Empty: removes the scope's date, or all dates of the course.
+    std::optional<base::time_point> not_before{};
     std::optional<int> every_days{}; // each later module follows the previous one by so many days
     std::string time_zone{};
 };

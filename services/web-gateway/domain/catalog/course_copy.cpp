@@ -8,8 +8,8 @@
 namespace coursegate::web_gateway {
 namespace {
 
-using module_origins =
-    std::map<std::int64_t, std::int64_t>; // the original's modules, by the ID of the copy's
+// The original's modules, by the ID of the copy's.
+using module_origins = std::map<std::int64_t, std::int64_t>;
 
 // A module matches the one from which its lessons come, and an equal title wins. If all its lessons are renamed, it
 // matches a remaining module by its title, else by its position.
@@ -105,8 +105,8 @@ std::vector<access_rule> copied_rules(const std::vector<access_rule>& rules,
     for (const auto& l : original)
         if (const auto match = matches.find(l.id); match != matches.end()) {
             auto in_original = l;
-            in_original.gradable_steps =
-                match->second.gradable_steps; // added or removed tasks are no reason for one
+            // Added or removed tasks are no reason for one.
+            in_original.gradable_steps = match->second.gradable_steps;
             const auto wanted = rule_for(in_original, rules);
             const auto inherited = rule_for(match->second, out);
             if (wanted.rule != inherited.rule || wanted.days != inherited.days)

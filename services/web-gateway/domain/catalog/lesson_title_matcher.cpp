@@ -45,8 +45,8 @@ stripped_title strip_leading_number(std::string_view title)
     const auto number = rest.substr(0, end);
     rest.remove_prefix(end);
     const auto separator_length = std::min(rest.find_first_not_of(" ):-"), rest.size());
-    const bool is_separated =
-        separator_length > 0 || number.ends_with('.') || number.ends_with('_'); // not "3d"
+    // Not "3d".
+    const bool is_separated = separator_length > 0 || number.ends_with('.') || number.ends_with('_');
     is_clear_ordinal = is_clear_ordinal || number.find_first_not_of(digits) != number.npos ||
                        rest.substr(0, separator_length).find_first_not_of(' ') != rest.npos;
     rest.remove_prefix(separator_length);

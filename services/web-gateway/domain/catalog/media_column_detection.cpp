@@ -137,8 +137,8 @@ std::optional<media_columns> columns_from_heading(const input::table& table)
     std::map<column, std::vector<std::size_t>> indexes_by_kind;
     for (std::size_t i = 0; i < cells.size(); ++i) {
         const auto kind = column_for_heading(cells[i]);
-        indexes_by_kind[kind == column::part && has_videos(i) ? column::code : kind].push_back(
-            i); // "Part 1", "Part 2"
+        // "Part 1", "Part 2"
+        indexes_by_kind[kind == column::part && has_videos(i) ? column::code : kind].push_back(i);
     }
     out.lessons = indexes_by_kind[column::lesson];
     auto& titles = indexes_by_kind[column::title];

@@ -30,8 +30,8 @@ std::string_view to_string(media_outcome outcome);
 struct media_row_plan
 {
     media_outcome outcome = media_outcome::unchanged;
-    std::optional<site::request_error>
-        reason{}; // names the row's field: "lesson_id", "part", "boom_media", …
+    // Names the row's field: "lesson_id", "part", "boom_media", …
+    std::optional<site::request_error> reason{};
 };
 
 struct media_plan

@@ -20,8 +20,8 @@ struct installation_state
 {
     std::vector<std::string> expected_processes{};
     std::vector<std::string> working_processes{}; // with a current heartbeat
-    std::vector<std::string>
-        offline_daemons{}; // without a database connection; known before the heartbeat expires
+    // Without a database connection; known before the heartbeat expires.
+    std::vector<std::string> offline_daemons{};
     std::vector<open_problem> problems{};
     bool is_broker_healthy = true;
     bool can_alert_an_operator = true;

@@ -17,8 +17,8 @@ bool is_printable(char c)
     return c > 0x20 && c < 0x7F;
 }
 
-using user_agent_pattern =
-    std::pair<std::string_view, std::string_view>; // the text in the header, and the name to show
+// The text in the header, and the name to show.
+using user_agent_pattern = std::pair<std::string_view, std::string_view>;
 
 // The first match wins: most browsers also claim to be Chrome and Safari, and phones also claim to be
 // computers.

@@ -43,8 +43,8 @@ std::string safe_redirect_path(std::string_view next);
 // Both cookies are bound to this host and path "/". Browsers refuse them without https, so a site on
 // loopback http translates them (http::server_settings::plain_cookies).
 inline constexpr std::string_view session_cookie = "__Host-session";
-inline constexpr std::string_view login_cookie =
-    "__Host-login"; // ties the sign-in form to the browser it was shown to
+// Ties the sign-in form to the browser it was shown to.
+inline constexpr std::string_view login_cookie = "__Host-login";
 
 // The value of a cookie in a Cookie header; nothing when it is not there, or there twice with two values.
 std::optional<std::string> find_cookie(std::string_view header, std::string_view name);

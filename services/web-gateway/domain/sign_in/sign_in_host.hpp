@@ -19,8 +19,8 @@ struct sign_in_request
     sign_in_start start = sign_in_start::form;
     std::string target{}; // the path and the query
     std::string host{};   // the header Host; empty if it is missing
-    std::string
-        forwarded_host{}; // X-Forwarded-Host. It can only spare its sender the redirect, so it needs no trust.
+    // X-Forwarded-Host. It can only spare its sender the redirect, so it needs no trust.
+    std::string forwarded_host{};
 };
 
 // The URL to redirect to, or nullopt to serve the request here. A proxy may rewrite or omit Host, so the URL has a mark

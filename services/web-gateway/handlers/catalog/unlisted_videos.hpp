@@ -16,8 +16,8 @@ namespace coursegate::web_gateway {
 struct unlisted_videos
 {
     std::set<std::string> missing; // Boomstream says that the project does not have them
-    std::map<std::string, std::string>
-        addable{}; // the others, each with its subscription; empty: the one that we will create
+    // The others, each with its subscription; empty: the one that we will create.
+    std::map<std::string, std::string> addable{};
     std::map<std::string, std::string> titles{}; // in Boomstream, by code
 };
 

@@ -47,8 +47,8 @@ struct route_policy
 {
     std::string_view scope = api_scope::read;
     access_level access = access_level::admin_token;
-    bool has_external_effects =
-        false; // has effects outside a single write_idempotently(), so it has no dry run
+    // Has effects outside a single write_idempotently(), so it has no dry run.
+    bool has_external_effects = false;
     right team_permission = right::owner; // what a member of a course's team needs
 };
 

@@ -56,8 +56,8 @@ struct gateway
     std::vector<slices::navigation_entry> navigation{};  // of daemons that have pages behind this one
     std::string pages_in_app{};   // the daemons' pages in the Mini App: "/guests /guests/{id}"
     std::string canary_student{}; // CANARY_STUDENT: the email of the one account that monitor acts for
-    std::shared_ptr<log::rate_limited_log> failed_sign_ins =
-        std::make_shared<log::rate_limited_log>(30);                // see sign_in_log.hpp
+    // See sign_in_log.hpp.
+    std::shared_ptr<log::rate_limited_log> failed_sign_ins = std::make_shared<log::rate_limited_log>(30);
     std::shared_ptr<const menu_state> menu{};                       // see admin_menu.hpp
     std::function<bool()> is_broker_healthy = [] { return false; }; // set by main()
     upstream_client* upstreams = nullptr;                           // set by with_upstream_routes()

@@ -32,8 +32,8 @@ nlohmann::json json_of(const media_part& video);
 nlohmann::json json_of(const access_rule& rule);
 nlohmann::json json_of(const governing_rule& rule);
 nlohmann::json json_of(const subscription_use& usage);
-nlohmann::json json_of(
-    const std::optional<course_health>& health); // a course that was never read is not healthy
+// A course that was never read is not healthy.
+nlohmann::json json_of(const std::optional<course_health>& health);
 nlohmann::json json_of(const std::optional<provider_health>& health, const course& course);
 nlohmann::json json_of(const trail_grant& grant);
 nlohmann::json json_of(const sync_estimate& estimate);

@@ -16,8 +16,8 @@ namespace {
 constexpr std::string_view resume_cookie = "__Host-back";
 constexpr std::chrono::minutes resume_cookie_ttl{15};
 constexpr std::string_view staff_factor_setup_path = "/profile/second-factor?for=staff";
-constexpr char awaits_sign_in =
-    '!'; // prefix of a saved request that needs a new sign-in, not a second factor
+// Prefix of a saved request that needs a new sign-in, not a second factor.
+constexpr char awaits_sign_in = '!';
 constexpr std::size_t max_saved_request_bytes = 2600; // encrypted and in base64, it still fits a cookie
 
 // The ciphertext is bound to the user id, so the next person who signs in with this browser can't open it.

@@ -51,8 +51,8 @@ async::task<void> write_quota::enforce(std::string person, const http::request& 
         const auto bytes = co_await db_->read_once(
             [&principal](db::transaction& tx) { return daily_audit_usage(tx, principal); });
         is_exceeded = bytes > bytes_per_day_;
-        people_[person].exceeded_at =
-            is_exceeded ? std::optional(now) : std::nullopt; // `usage` may be gone by now
+        // `usage` may be gone by now
+        people_[person].exceeded_at = is_exceeded ? std::optional(now) : std::nullopt;
     }
     if (is_exceeded)
         throw site::limit_reached(

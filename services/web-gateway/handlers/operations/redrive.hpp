@@ -39,8 +39,8 @@ struct redrive_result
     redrive requested;
     std::vector<std::string> done;
     std::vector<failed_message> failed_again;
-    std::vector<std::string>
-        pending; // back in their queue: waiting for a retry, or for a daemon that is down
+    // Back in their queue: waiting for a retry, or for a daemon that is down.
+    std::vector<std::string> pending;
 };
 async::task<redrive_result> load_redrive_result(gateway& app, redrive job);
 

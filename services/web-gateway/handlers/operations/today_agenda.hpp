@@ -39,8 +39,8 @@ struct agenda_line
 struct agenda
 {
     std::string headline;
-    std::vector<agenda_line>
-        lines; // news, problems, waiting work, students; only what the reader has the right to
+    // News, problems, waiting work, students; only what the reader has the right to.
+    std::vector<agenda_line> lines;
     std::vector<std::int64_t> courses; // those whose students the reader sees
     daily_activity today;              // in these courses
 };

@@ -61,8 +61,8 @@ std::string import_formatter::format_row_note(const import_row& row) const
         labels += (labels.empty() ? "" : ", ") + field_label(pages_, language(), field);
     const auto comma = first.column.find(',');
     first.column = first.column.substr(0, comma);
-    const bool names_field =
-        comma != std::string::npos && !first.detail.empty(); // the detail is about the first
+    // The detail is about the first.
+    const bool names_field = comma != std::string::npos && !first.detail.empty();
     return text(msg("Left out: {fields}."), {{"fields", labels}}) + " " +
            (names_field ? field_label(pages_, language(), first.column) + ": " : "") +
            format_row_error(first);

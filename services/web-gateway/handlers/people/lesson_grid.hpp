@@ -15,8 +15,8 @@
 
 namespace coursegate::web_gateway {
 
-using manual_decisions_by_lesson =
-    std::map<std::pair<std::int64_t, std::int64_t>, manual_decision>; // by course and lesson
+// By course and lesson.
+using manual_decisions_by_lesson = std::map<std::pair<std::int64_t, std::int64_t>, manual_decision>;
 
 // The lesson that is explained.
 struct selected_lesson

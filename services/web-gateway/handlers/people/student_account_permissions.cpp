@@ -59,8 +59,8 @@ void authorize_code_reset(db::transaction& tx, const staff_member& staff, const 
 void authorize_account_edit(
     db::transaction& tx, const staff_member& staff, const base::uuid& id, const user_changes& changes)
 {
-    lock_user_row(
-        tx, id); // a concurrent ownership verification is either visible here or runs after the change
+    // A concurrent ownership verification is either visible here or runs after the change.
+    lock_user_row(tx, id);
     const auto found = require_student(tx, scope_of(staff), id);
     if (!staff.may_change_account(found.is_staff, found.created_by))
         throw request_error(

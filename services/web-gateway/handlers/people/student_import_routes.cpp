@@ -195,8 +195,8 @@ legacy_row read_legacy_row(body_reader& row, const reader& owner)
         out.access_until = texts::within_last_day(day->to);
     }
     if (row.optional_flag("has_ended").value_or(false)) {
-        const base::time_point past =
-            base::now() - std::chrono::minutes(1); // also by the clocks of other daemons
+        // Also by the clocks of other daemons.
+        const base::time_point past = base::now() - std::chrono::minutes(1);
         out.access_until = std::min(out.access_until.value_or(past), past);
     }
     if (const auto id = row.optional_integer("telegram_id"))

@@ -108,8 +108,8 @@ struct student_page_data
 {
     student_record student;
     std::vector<activity_section> activity;
-    bool is_summary =
-        false; // the reader lacks the permission `students` for this person: nothing below is loaded
+    // The reader lacks the permission `students` for this person: nothing below is loaded.
+    bool is_summary = false;
     std::vector<contact_note> notes;
     std::vector<site::course_title> note_courses;
     student_snapshot view;

@@ -35,8 +35,8 @@ async::task<http::response> render_password_settings(
         methods = list_sign_in_methods(tx, viewer.user_id);
         return password_hash_of(tx, viewer.user_id).has_value();
     });
-    std::erase_if(
-        methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
+    // About to be replaced.
+    std::erase_if(methods, [](const sign_in_method& w) { return w.name == "password"; });
     nlohmann::json data;
     data["held"] =
         sign_in_method_checkboxes(page_translator(app.pages, viewer), methods, viewer.auth.signed_in_by);

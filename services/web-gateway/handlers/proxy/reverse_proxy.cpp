@@ -140,8 +140,8 @@ async::task<http::response> proxy_page(
         response.part->is_wide ? admin_layout_data(app, viewer, request.path) : nlohmann::json::object();
     if (!response.part->is_wide && response.rest.status >= 400)
         layout_data = error_layout_data(app, request, viewer);
-    layout_data["here"] =
-        with_tracking_source(request.path, request); // where to return after a change of language
+    // Where to return after a change of language.
+    layout_data["here"] = with_tracking_source(request.path, request);
     layout_data["follows"] =
         response.part->body.find(" data-from=\"") != std::string::npos; // live_updates.js keeps it up to date
     layout_data["copies"] = response.part->body.find(" data-copy=\"") != std::string::npos;  // by copy.js

@@ -139,8 +139,8 @@ attempt_keys attempt_keys_of(
     const auto number = trusted_browser_id(app, request, account);
     const bool has_proved = number.size() == 1;
     attempt_keys out;
-    out.is_known =
-        has_proved || (purpose == attempt_purpose::sign_in && !number.empty()); // skips the throttle queue
+    // Skips the throttle queue.
+    out.is_known = has_proved || (purpose == attempt_purpose::sign_in && !number.empty());
     out.account = limit_key(app, purpose, has_proved ? account + "\n" + number : account);
     return out;
 }

@@ -65,8 +65,8 @@ async::task<std::optional<http::response>> offer_merge(gateway& app, const http:
         if (!out || needs_fresh_sign_in(viewer) || !can_offer_merge(tx, viewer) ||
             !can_merge_while_linking(tx, viewer.user_id, *out))
             return std::nullopt;
-        link_identity(
-            tx, viewer.as_actor(request), *out, proved); // as at a sign-in, authors lose their access
+        // As at a sign-in, authors lose their access.
+        link_identity(tx, viewer.as_actor(request), *out, proved);
         request_enrollment_syncs(tx, viewer.as_actor(request), proved, *out);
         return out;
     });

@@ -312,8 +312,8 @@ async::task<password_input> with_sign_in_methods(
     const auto here = co_await find_viewer(app, request);
     std::vector<sign_in_method> methods;
     co_await app.db.transact([&](db::transaction& tx) { methods = list_sign_in_methods(tx, owner); });
-    std::erase_if(
-        methods, [](const sign_in_method& w) { return w.name == "password"; }); // about to be replaced
+    // About to be replaced.
+    std::erase_if(methods, [](const sign_in_method& w) { return w.name == "password"; });
     const page_translator tr(app.pages, reader_of(request));
     input.current_methods = sign_in_method_checkboxes(
         tr, methods, here && here->user_id == owner ? here->auth.signed_in_by : std::nullopt);
@@ -417,8 +417,8 @@ std::optional<std::chrono::seconds> request_password_reset(db::transaction& tx, 
     if (const auto wait = lockout_remaining(s.failures, s.now))
         return wait;
     record_sign_in_failure(tx, keys); // each email counts as a failed attempt, so nobody can flood a mailbox
-    queue_reset_link(tx, app, find_email_recipient(tx, email, only_user_id), token, next,
-        keys.source); // same statements for an unknown email
+    // Same statements for an unknown email.
+    queue_reset_link(tx, app, find_email_recipient(tx, email, only_user_id), token, next, keys.source);
     return std::nullopt;
 }
 

@@ -288,8 +288,8 @@ stored_response link_by_credentials(db::transaction& tx, const gateway& app, con
     if (!tried.is_pending)
         return already_linked_or_error(tx, telegram, "code",
             "No active verification code for this account: it expired or had too many failed attempts.");
-    return committed_error(
-        409, slug::wrong_code, "Incorrect verification code.", "code"); // the attempt counts
+    // The attempt counts.
+    return committed_error(409, slug::wrong_code, "Incorrect verification code.", "code");
 }
 
 // Emails are limited per mailbox and per requester, so nobody can flood other people's mailboxes.

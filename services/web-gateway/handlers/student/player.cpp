@@ -153,8 +153,8 @@ async::task<requested_playback> request_playback(gateway& app, http::request& re
         }
         if (part != nullptr && chosen_secret) {
             const auto consumed = consume_play_link(tx, viewer.session_id, id_hash, false);
-            result.was_ready = result.is_open =
-                consumed && consumed->link_id == link.link_id; // else it is a replay
+            // Else it is a replay.
+            result.was_ready = result.is_open = consumed && consumed->link_id == link.link_id;
             if (result.is_open)
                 result.url = open_video(tx, app, link, trail, *part);
         }

@@ -13,8 +13,8 @@ struct refresh_request
 {
     base::uuid request_id{};
     sync_estimate estimate;
-    std::map<std::int64_t, base::uuid>
-        enrollment_checks{}; // by course: requests for courses that the student may have joined
+    // By course: requests for courses that the student may have joined.
+    std::map<std::int64_t, base::uuid> enrollment_checks{};
 };
 
 // If a check is already waiting, returns that check: a second one would make nothing faster. stepik-sync decides how

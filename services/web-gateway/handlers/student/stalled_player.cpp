@@ -50,8 +50,8 @@ std::optional<stall_diagnosis> diagnose_stall(db::transaction& tx, const visitor
     if (!repair || repair->state == request_state::pending)
         return stall_diagnosis{.is_pending = true};
     stall_diagnosis out;
-    out.is_unconfirmed = (!is_automatic || is_repeated) &&
-                         repair->state == request_state::refused; // an automatic repair may still be queued
+    // An automatic repair may still be queued.
+    out.is_unconfirmed = (!is_automatic || is_repeated) && repair->state == request_state::refused;
     out.is_at_device_limit =
         is_at_device_limit(tx, viewer.user_id, link->course_id, link->lesson_id, link->part);
     out.fails_for_others = is_playback_failing(tx, *link);

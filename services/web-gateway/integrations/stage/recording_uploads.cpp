@@ -133,8 +133,8 @@ async::task<void> poll_uploads(gateway& app)
         co_return;
     const auto key = view.api_key.value_or(base::secret());
     const auto file = co_await app.checks.boomstream.find_file_by_title(key, upload->file_title);
-    std::optional<credential_problem>
-        not_subscribed; // a course without a subscription gets one with the video
+    // A course without a subscription gets one with the video.
+    std::optional<credential_problem> not_subscribed;
     if (file.is_processed && view.media.default_subscription)
         not_subscribed =
             co_await app.checks.boomstream.add_video(key, *view.media.default_subscription, file.code);

@@ -16,8 +16,8 @@ struct message_sender
     std::string courses;     // titles, with commas between; may be empty
     std::string people;      // names, likewise
     bool is_refused = false; // by the message's reader
-    bool is_of_letter =
-        false; // an invitation to an address (storage/people/invitation_emails.hpp), not to an account
+    // An invitation to an address (storage/people/invitation_emails.hpp), not to an account.
+    bool is_of_letter = false;
 };
 // Nullopt: no notification or invitation has the token.
 std::optional<message_sender> find_sender_by_token(db::transaction& tx, const base::uuid& token);

@@ -51,8 +51,8 @@ struct active_session : authenticated_user
     base::uuid session_id{};
     sign_in_kind signed_in_by{};
     base::time_point created_at{};
-    std::optional<base::time_point>
-        second_factor_verified_at{}; // when the second factor was given in this session
+    // When the second factor was given in this session.
+    std::optional<base::time_point> second_factor_verified_at{};
     base::time_point last_seen_at{};
     base::time_point now{}; // the database's clock
 };

@@ -28,8 +28,8 @@ struct put_course_result
     bool created = false;
     bool changed = false;
     int students_losing_access = 0; // people whose unlocked videos close earlier than before
-    std::vector<outlasting_student>
-        students_outlasting{}; // those whose own dates are later than that earlier end
+    // Those whose own dates are later than that earlier end.
+    std::vector<outlasting_student> students_outlasting{};
 };
 
 // Creates or changes a course. `source` is who gives its keys. A changed key, subscription,

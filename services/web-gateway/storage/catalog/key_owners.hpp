@@ -25,8 +25,8 @@ struct key_holder
     std::int64_t course_id = 0;
     std::string course_title;
     key_provider provider = key_provider::stepik;
-    std::optional<std::string>
-        subscription{}; // one that the course uses, and that its key must therefore see
+    // One that the course uses, and that its key must therefore see.
+    std::optional<std::string> subscription{};
 };
 
 // For the keys that `entered` has.

@@ -15,8 +15,8 @@ namespace coursegate::web_gateway {
 
 struct subscription_status
 {
-    std::vector<std::string>
-        subscriptions_of_unknown_kind{};       // codes of the subscriptions in use whose type is unknown
+    // Codes of the subscriptions in use whose type is unknown.
+    std::vector<std::string> subscriptions_of_unknown_kind{};
     int videos_without_subscription_count = 0; // videos without any subscription
     int exposed_video_count = 0; // the most videos of several lessons that a new student's code would unlock
     bool is_pending = false;     // we are creating the subscription of the videos that have none

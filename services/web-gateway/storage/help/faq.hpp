@@ -33,8 +33,8 @@ BOOST_DESCRIBE_STRUCT(faq_entry, (), (entry_id, list, position, question, answer
 struct faq_list
 {
     std::string list;
-    std::string
-        title; // of the course, or the author's name; empty for the school's list and the caller's own
+    // Of the course, or the author's name; empty for the school's list and the caller's own.
+    std::string title;
 };
 
 // The list for a course; the school's for nullopt.

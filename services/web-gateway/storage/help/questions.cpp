@@ -181,8 +181,8 @@ void notify_asker_of_answer(
         msg("Your question has been answered"),
         msg("If anything is still unclear, reply in the same conversation."));
     notification.course_id = question.course_id;
-    notification.urgent =
-        question.replies_in_bot; // a reply in a chat comes to people who want no notifications, too
+    // A reply in a chat comes to people who want no notifications, too.
+    notification.urgent = question.replies_in_bot;
     notification.set_link(
         "/help/questions/" + base::to_string(question.question_id), msg("View conversation"));
     outbox::add(tx, service_name, notification);

@@ -14,8 +14,8 @@ BOOST_DEFINE_ENUM_CLASS(backup_kind, backup, proof, archive)
 struct backup_state
 {
     backup_kind kind{};
-    double age_seconds =
-        0; // of the last success; 1e9: there was none. Of the archive: how long it has been stuck
+    // Of the last success; 1e9: there was none. Of the archive: how long it has been stuck.
+    double age_seconds = 0;
     bool has_failed = false;
 };
 // Empty if no backups were set up.

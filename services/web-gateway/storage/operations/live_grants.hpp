@@ -42,8 +42,8 @@ struct live_grant
 
 struct live_filter
 {
-    std::optional<std::vector<std::int64_t>>
-        visible_courses{}; // what the reader may see; nothing: all courses
+    // What the reader may see; nothing: all courses.
+    std::optional<std::vector<std::int64_t>> visible_courses{};
     std::optional<std::int64_t> course_id{};
     std::optional<std::int64_t> lesson_id{};
     std::optional<std::string> student{}; // part of email or name, or the Stepik id

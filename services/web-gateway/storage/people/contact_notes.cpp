@@ -69,8 +69,8 @@ std::vector<site::course_title> courses_for_note(
 void add_contact_note(db::transaction& tx, const actor& by, const staff_member& staff,
     const base::uuid& user_id, const contact_note& note)
 {
-    lock_user_row(
-        tx, user_id); // an erasure or a merge either sees this note, or has ended the account before
+    // An erasure or a merge either sees this note, or has ended the account before.
+    lock_user_row(tx, user_id);
     require_student(tx, scope_of(staff), user_id);
     require_can_edit(staff.rights, note.course_id);
     require_course(tx, note.course_id, "course");

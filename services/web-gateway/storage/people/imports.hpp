@@ -38,8 +38,8 @@ struct new_import
     base::uuid user_id{};
     std::string file_name;
     student_table table;
-    std::optional<std::int64_t>
-        course_id{}; // in which the rows get their access expiry, or lose an imported one
+    // In which the rows get their access expiry, or lose an imported one.
+    std::optional<std::int64_t> course_id{};
     std::map<int, legacy_row> legacy_rows; // for each line of the table; empty for an author's import
 };
 // Column: accounts.imports.state. API: Import.state.

@@ -32,8 +32,8 @@ public:
     ~publisher() override;
 
     std::string_view name() const override { return "rabbitmq-publisher"; }
-    async::task<void> start()
-        override; // waits for the first connection; throws dependency_down if none comes in time
+    // Waits for the first connection; throws dependency_down if none comes in time.
+    async::task<void> start() override;
     async::task<void> stop() override;    // waits for confirms in flight, at most their deadline
     async::health check() const override; // not ok: not connected, or connection.blocked (says which alarm)
 

@@ -17,8 +17,8 @@ namespace coursegate::amqp {
 struct dead_letter
 {
     std::string message_id, type, correlation_id, content_type;
-    std::map<std::string, std::string>
-        headers; // ours (x-reason, x-handler, …) and the broker's x-death, as text
+    // Ours (x-reason, x-handler, …) and the broker's x-death, as text.
+    std::map<std::string, std::string> headers;
     std::string body;
 
     std::string header(const std::string& name) const; // empty if the header is absent

@@ -23,8 +23,8 @@ struct queue
     int prefetch = 100;                // messages in flight, and how many handlers run at once
     int max_attempts = 8;              // then the message is a dead letter, in <queue>.dead
     bool dead_letter_route = true;     // start-up refuses a queue without this route
-    bool uses_inbox =
-        false; // other tables record each message's outcome, so it need not be recorded as handled
+    // Other tables record each message's outcome, so it need not be recorded as handled.
+    bool uses_inbox = false;
 };
 
 struct topology

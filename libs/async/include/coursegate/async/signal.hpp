@@ -46,8 +46,8 @@ public:
     };
 
     task<permit> acquire();
-    task<permit> acquire_until(
-        std::chrono::steady_clock::time_point deadline); // empty when the deadline came first
+    // Empty when the deadline came first.
+    task<permit> acquire_until(std::chrono::steady_clock::time_point deadline);
     std::size_t waiting() const;
 
 private:

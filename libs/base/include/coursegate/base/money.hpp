@@ -18,8 +18,8 @@ enum class currency
     ton,
     stars, // Telegram's
 };
-std::string_view to_string(
-    currency denomination); // "RUB", …, "XTR" for Stars: as in the database and at providers
+// "RUB", …, "XTR" for Stars: as in the database and at providers
+std::string_view to_string(currency denomination);
 std::optional<currency> parse_currency(std::string_view word);
 
 // The number of decimal places: 2 for roubles, 6 for USDT, 9 for TON, 0 for Stars.

@@ -114,8 +114,8 @@ struct permits
     int calls = 0; // may start at once
     // With 0 calls: how long to wait before asking again. Zero: ask as soon as on_capacity_free is called.
     std::chrono::microseconds retry_in{};
-    std::error_code
-        reason{}; // with 0 calls: errc::backoff, errc::circuit_open, or empty if others use up the budget
+    // With 0 calls: errc::backoff, errc::circuit_open, or empty if others use up the budget.
+    std::error_code reason{};
 };
 
 // Lives on one executor. As a component it starts before its callers, and therefore stops after them.

@@ -93,8 +93,8 @@ struct unlock_conditions
     bool has_tasks = false;  // a lesson without tasks can't be passed
     rule_kind rule = rule_kind::on_pass;
     int days = 0; // for after_days
-    bool pass_also_unlocks =
-        false; // the rule is the default: a pass on Stepik counts even under with_previous
+    // The rule is the default: a pass on Stepik counts even under with_previous.
+    bool pass_also_unlocks = false;
     bool has_video = false;
     bool names_subscription = false; // some video names a subscription; else the course's default is needed
     // A lesson without tasks does not follow its predecessor before it begins on Stepik. Empty for other lessons.
@@ -115,8 +115,8 @@ struct entitlement
     std::string slice;                       // the slice that reports it: "guest-list"
     std::string source; // the reference that staff look up in that slice: an order, a ticket
     std::string cause;  // a translatable text: "guest list"; may be empty
-    bool follows_unlock_rules =
-        false; // true: the lesson's rule applies, too; false: the lesson unlocks at once
+    // True: the lesson's rule applies, too; false: the lesson unlocks at once.
+    bool follows_unlock_rules = false;
 
     bool is_active_at(base::time_point now) const { return since <= now && (!until || *until > now); }
 };

@@ -30,8 +30,8 @@ struct course
     std::string title;
     course_state state = course_state::connected;
     std::optional<std::string> default_subscription{};
-    std::string
-        contact{}; // how students reach the author: an email, "@name" at Telegram, a URL; may be empty
+    // How students reach the author: an email, "@name" at Telegram, a URL; may be empty.
+    std::string contact{};
     std::optional<base::time_point> access_until{}; // the end of access to its videos; empty: never
     std::optional<reservation> reserved{};          // empty: the course is open to everybody
     std::optional<base::time_point> archived_at{};  // an archived course is also paused

@@ -32,10 +32,10 @@ struct applied
 struct migration_state
 {
     std::vector<std::string> pending; // "learning/0002_progress.sql"
-    std::vector<std::string>
-        conflicts; // applied, but "learning/0001_courses.sql was edited" or "… no longer exists"
-    std::string
-        newer_version; // the version that has migrated the database, if it is newer than ours: "1.1.0"
+    // Applied, but "learning/0001_courses.sql was edited" or "… no longer exists".
+    std::vector<std::string> conflicts;
+    // The version that has migrated the database, if it is newer than ours: "1.1.0".
+    std::string newer_version;
 
     // Throws std::runtime_error that names the conflicts and says what the operator can do.
     void require_no_conflicts() const;

@@ -19,8 +19,8 @@ struct course_structure_synced
     // Lessons without any gradable step: nobody can pass them.
     std::vector<std::int64_t> lessons_without_tasks{};
     std::vector<std::int64_t> added_lesson_ids{}; // lessons that were not there at the last reading
-    std::vector<std::int64_t>
-        moved_lesson_ids{}; // lessons that are now in another module or at another position
+    // Lessons that are now in another module or at another position.
+    std::vector<std::int64_t> moved_lesson_ids{};
     // Lessons that are gone from the course; progress and grants are kept.
     std::vector<std::int64_t> removed_lesson_ids{};
 

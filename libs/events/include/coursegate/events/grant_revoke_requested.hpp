@@ -17,8 +17,8 @@ struct grant_revoke_requested
     std::int64_t lesson_id = 0; // Stepik's id of the lesson
     std::string actor;          // who asked: an account, a token or a tool, as the audit log names it
     std::string reason;         // why, in the requester's words; for staff, not for the student
-    std::optional<std::string>
-        message_to_student{}; // what the student reads about it; left out: a neutral sentence
+    // What the student reads about it; left out: a neutral sentence.
+    std::optional<std::string> message_to_student{};
 
     // "user/<uuid>"
     std::string subject() const { return subject_of_user(user_id); }

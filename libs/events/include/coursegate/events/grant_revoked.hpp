@@ -19,8 +19,8 @@ struct grant_revoked
     std::string subscription_code; // Boomstream's code of the subscription the video belongs to
     std::string actor;  // an account, token or tool as the audit log names it, or the entitling daemon
     std::string reason; // why, in the requester's words; for staff, not for the student
-    std::optional<std::string>
-        message_to_student{};      // what the student reads about it; left out: a neutral sentence
+    // What the student reads about it; left out: a neutral sentence.
+    std::optional<std::string> message_to_student{};
     base::time_point revoked_at{}; // when the revocation was confirmed
 
     // "course/<id>/student/<stepik id>", or "user/<uuid>" without one

@@ -19,8 +19,8 @@ namespace coursegate::events {
 // The core's notification topics. A slice declares those that people can turn off in `notification_topics` of its
 // slice.json.
 namespace topics {
-inline constexpr const char* purchases =
-    "purchases"; // receipts, tickets, refunds; sent even if every channel is off
+// Receipts, tickets, refunds; sent even if every channel is off.
+inline constexpr const char* purchases = "purchases";
 inline constexpr const char* account = "account"; // security, replies, changes to a booking, staff work
 inline constexpr const char* lessons = "lessons";
 inline constexpr const char* expiry = "expiry";
@@ -72,9 +72,9 @@ struct notification_requested
     std::map<std::string, base::time_point> times{}; // likewise; shown with the date and the zone
     std::optional<std::string> link{};               // a page of the site: "/admin/webhooks"
     std::optional<std::string> button{};             // the link's label: a translatable text
-    std::optional<std::int64_t>
-        course_id{};     // Stepik's id of the course whose bot sends it; left out: any bot
-    bool urgent = false; // sent at any hour, even to people who turned every channel off
+    // Stepik's id of the course whose bot sends it; left out: any bot.
+    std::optional<std::int64_t> course_id{};
+    bool urgent = false;                     // sent at any hour, even to people who turned every channel off
     std::optional<base::time_point> until{}; // the expiry: after this time the notification is not sent
     // Stepik's id of the course that sends an invitation or a gift. See `sender`.
     std::optional<std::int64_t> sender_course_id{};

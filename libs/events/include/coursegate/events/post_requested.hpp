@@ -18,8 +18,8 @@ struct post_requested
     base::uuid channel_id{}; // telegram.v_channels
     std::string text;        // Telegram's HTML
     std::optional<std::string> preview_url{}; // the image above the text
-    std::optional<std::string>
-        button_text{};      // without it there is no button, and the bot recognises the text
+    // Without it there is no button, and the bot recognises the text.
+    std::optional<std::string> button_text{};
     std::string button_url; // unique to the placement: the bot recognises the post by this URL
     std::optional<base::time_point> not_after{}; // a post that is not out by then is missed; edits continue
     bool is_withdrawn = false; // delete the post; where Telegram forbids that, `text` replaces it

@@ -72,7 +72,7 @@ std::vector<fault> merge_by_key(std::vector<fault> all);
 // Those of all slices of this build. Kinds that a later version has added to the view are not read.
 const std::vector<slices::fault_kind>& kinds();
 bool is_visible_to(const slices::fault_kind& kind, std::string_view role);
-bool is_visible_to(const fault& problem,
-    const readers& recipients); // whether load_faults() gives `problem` to these readers
+// Whether load_faults() gives `problem` to these readers.
+bool is_visible_to(const fault& problem, const readers& recipients);
 
 } // namespace coursegate::faults

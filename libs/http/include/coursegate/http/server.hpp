@@ -97,8 +97,8 @@ response body_too_large(std::size_t limit);
 struct route
 {
     std::string method; // "GET"
-    std::string
-        pattern; // "/v1/users/{id}"; with a {secret_…} in it, the access log shows it instead of the path
+    // "/v1/users/{id}"; with a {secret_…} in it, the access log shows it instead of the path
+    std::string pattern;
     http::handler handler;
     std::size_t body_limit = 0;            // bytes; 0: the server's
     std::chrono::milliseconds deadline{0}; // the handler's deadline; 0: the server's default

@@ -50,8 +50,8 @@ private:
 // We have our own parser because libcsv, Debian's only C or C++ library for CSV, neither reports a row's line
 // nor accepts what spreadsheets and people write.
 table read_table(std::string_view bytes, std::size_t max_rows, std::size_t max_columns = 100);
-inline constexpr std::size_t max_row_cells =
-    20'000; // counting empty cells; a wider row can only be an attack
+// Counting empty cells; a wider row can only be an attack.
+inline constexpr std::size_t max_row_cells = 20'000;
 
 // True if the cell contained a byte that could not be decoded.
 bool has_invalid_bytes(std::string_view cell);

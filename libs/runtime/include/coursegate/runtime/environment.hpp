@@ -43,8 +43,8 @@ public:
     // for each secret that is published in this repository or is a server's default. Call it last.
     void reject_known_secrets(const std::vector<std::string>& providers);
 
-    void add_error(
-        std::string sentence);    // an error found by the caller (two settings that contradict each other)
+    // An error found by the caller (two settings that contradict each other).
+    void add_error(std::string sentence);
     void throw_if_errors() const; // throws base::bad_configuration with every error
 
     struct setting_info

@@ -26,8 +26,8 @@ public:
 
 private:
     base::time_point started_at_;
-    std::map<std::chrono::seconds, std::unordered_set<std::size_t>>
-        used_signatures_; // by the second of signing
+    // By the second of signing.
+    std::map<std::chrono::seconds, std::unordered_set<std::size_t>> used_signatures_;
 };
 
 } // namespace coursegate::site

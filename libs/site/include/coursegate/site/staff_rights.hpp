@@ -32,8 +32,8 @@ struct staff_rights
     bool changes_all = false; // an author's settings in every course, and people, who belong to no course
     bool repairs_all = false; // may ask daemons to retry what failed
     bool restores_sign_in = false; // may restore a user's sign-in; authors may for their own students
-    std::set<std::int64_t>
-        own_courses; // an author's courses, and those in whose teams the person holds the right
+    // An author's courses, and those in whose teams the person holds the right.
+    std::set<std::int64_t> own_courses;
 
     bool is_staff() const { return sees_all || changes_all || repairs_all || !own_courses.empty(); }
     bool can_view(std::int64_t course_id) const { return sees_all || own_courses.contains(course_id); }

@@ -59,10 +59,10 @@ struct auth_state
 {
     std::optional<sign_in_kind> signed_in_by{}; // empty: there is no session
     base::time_point signed_in_at{};
-    std::optional<base::time_point>
-        second_factor_verified_at{}; // when the second factor was shown in this session
-    bool has_factor = false;         // the account has a second factor
-    base::time_point now{};          // by the database's clock
+    // When the second factor was shown in this session.
+    std::optional<base::time_point> second_factor_verified_at{};
+    bool has_factor = false; // the account has a second factor
+    base::time_point now{};  // by the database's clock
 };
 
 // The program that holds ADMIN_API_TOKEN.

@@ -59,8 +59,8 @@ struct slice
 
     std::vector<api_call> calls; // the routes of web-gateway that its token opens
     represented acts_for = represented::nobody;
-    std::vector<std::string>
-        audits; // the subjects ("guest") and single actions ("course.require_purchase") that it records
+    // The subjects ("guest") and single actions ("course.require_purchase") that it records.
+    std::vector<std::string> audits;
     std::map<std::string, std::string> audit_labels; // translatable texts, by action
 
     int extra_connections = 0; // to the database, beside its pool: for LISTEN, or a second pool

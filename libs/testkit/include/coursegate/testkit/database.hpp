@@ -43,10 +43,10 @@ public:
 
     // As the owner.
     void sql(const std::string& script);
-    std::string query_value(
-        const std::string& query); // the first row's first value; "(none)" for no row or null
-    std::int64_t query_number(
-        const std::string& query); // like query_value(), as a number; 0 for no row or null
+    // The first row's first value; "(none)" for no row or null.
+    std::string query_value(const std::string& query);
+    // Like query_value(), as a number; 0 for no row or null.
+    std::int64_t query_number(const std::string& query);
 
 private:
     struct impl;

@@ -38,8 +38,8 @@ public:
 
 private:
     const nlohmann::json& resolve_ref(const nlohmann::json& node) const;
-    nlohmann::json flatten_schema(
-        const nlohmann::json& node) const;                          // references followed, allOf put together
+    // References followed, allOf put together.
+    nlohmann::json flatten_schema(const nlohmann::json& node) const;
     const nlohmann::json* find_path(const std::string& path) const; // literal segments win over parameters
 
     nlohmann::json root_;

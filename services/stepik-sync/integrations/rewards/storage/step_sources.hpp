@@ -20,8 +20,8 @@ BOOST_DEFINE_ENUM_CLASS(step_reading_outcome, read, refused, failed)
 struct steps_to_read
 {
     course_row course;
-    std::vector<std::int64_t>
-        step_ids; // the course's first 1,000 steps of the kinds choice, string and number
+    // The course's first 1,000 steps of the kinds choice, string and number.
+    std::vector<std::int64_t> step_ids;
 };
 
 // Nullopt if this request or a later one was answered.

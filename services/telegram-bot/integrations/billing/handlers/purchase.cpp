@@ -121,8 +121,8 @@ async::task<void> add_buy_with_stars_button(
     const auto stars = std::to_string(offer->stars);
     const auto label =
         buy_label(update, offer->stars, offer->can_renew) + format_seats_left(update, offer->seats_left);
-    const bool opens_page =
-        is_unlinked || (offer->seats_left == 0 && ctx.has_mini_app); // has the waiting list
+    // Has the waiting list.
+    const bool opens_page = is_unlinked || (offer->seats_left == 0 && ctx.has_mini_app);
     const auto data =
         "buy_" + encode_short_uuid(offer->product_id) + "_" + stars + "_" + offer->terms_version;
     if (offer->can_renew && !opens_page)

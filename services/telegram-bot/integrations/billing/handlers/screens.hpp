@@ -8,8 +8,8 @@
 namespace coursegate::telegram_bot {
 
 // purchase.cpp: an invoice in Stars
-async::task<response> handle_buy_button(bot_context& ctx,
-    const update_context& update); // button "buy_<product>_<stars>_<terms version>[_renews]"
+// Button "buy_<product>_<stars>_<terms version>[_renews]".
+async::task<response> handle_buy_button(bot_context& ctx, const update_context& update);
 // Adds the button "Buy for 250 ⭐" to the card of a lesson that a purchase unlocks.
 async::task<void> add_buy_with_stars_button(
     bot_context& ctx, const update_context& update, const lesson_card& lesson, message& card);

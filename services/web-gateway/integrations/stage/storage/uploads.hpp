@@ -18,8 +18,8 @@ struct recording_upload
     std::int64_t course_id = 0;
     std::int64_t lesson_id = 0;
     std::string title;
-    std::string
-        file_title; // names the recording's version, so Boomstream can be asked whether it has the file
+    // Names the recording's version, so Boomstream can be asked whether it has the file.
+    std::string file_title;
     bool is_asked = false;   // the recording is being uploaded, or in a lesson
     bool is_overdue = false; // Boomstream would list the file by now
     bool is_given_up = false;
